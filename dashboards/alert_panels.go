@@ -72,17 +72,16 @@ func (b *board) alertCount() *panel {
 	return p
 }
 
-// alertRule is a label with an alert's name, baseline and window, which identify one of its rules. For an alert in
-// [rules.IncidentWindows], it has only that window. Its hidden column displays the length of the time range that
-// the link of a firing alert opens.
+// alertRule is a label with an alert's name, baseline and window, which identify one of its rules. Its hidden
+// column displays the length of the time range that the link of a firing alert opens.
 var alertRule = metric.Label{Name: "rule"}
 
 // rangeMappings maps the values of alertRule to the length of a link's time range, followed by its trailing window.
 func (b *board) rangeMappings() (list []dashboard.ValueMapping) {
-	views := rules.IncidentWindowViews()
+	views := map[string]rules.View{}
 	for _, a := range b.alertRules {
 		rule := a.Name + " " + a.Labels[alertBaseline.Name] + " " + a.Window
-		if view := a.View(); view.Window > 0 && view.Range > views[rule].Range {
+		if view := a.View(); view != (rules.View{Range: rules.IncidentRange}) && view.Range > views[rule].Range {
 			views[rule] = view
 		}
 	}
@@ -135,9 +134,7 @@ func (b *board) alertList() *panel {
 
 	subject := []metric.Label{alertName, metric.Bot, metric.Channel, alertSegment, alertTool}
 	starts := b.firingAlerts().Each().MulIgnoring(alertState, promql.Scope{}.Of(alertsActiveSince).Each())
-	byRule := starts.Lowest(subject...).JoinLabels(alertRule, alertName, alertBaseline, alertWindow)
-	windows := rules.IncidentWindows().Lowest(subject...).JoinLabels(alertRule, alertWindow)
-	since := byRule.MulCopying([]metric.Label{alertRule}, windows, subject...).OrIgnoring(alertRule, byRule).
+	since := starts.Lowest(subject...).JoinLabels(alertRule, alertName, alertBaseline, alertWindow).
 		Min(append(subject, severity, alertModule, alertRule, alertState)...)
 	p.column("Since", withBotAndChannel(promql.Number(1000).Mul(since)), unit("time:[since] MMM D, HH:mm"), cellWidth(176))
 	if b.UID == overviewUID {

@@ -75,13 +75,14 @@ func (c *checker) backtest(ctx context.Context, cfg rules.Config, out io.Writer)
 // isLearned reports whether a rule compares with the usual values that the exporter learns.
 func isLearned(a *rules.Alert) bool { return a.Labels["baseline"] == "learned" }
 
-// reportMissingBaselines prints a note if the baseline counters do not cover the time range.
+// reportMissingBaselines prints a note if the exporter's gauges for alerts do not cover the time range.
 func (c *checker) reportMissingBaselines(ctx context.Context, selector string, out io.Writer) error {
-	first, err := c.firstSample(ctx, selector, collectors.BaselineObservations)
+	first, err := c.firstSample(ctx, selector, collectors.BaselineDeviation)
 	if err != nil {
 		return err
 	}
-	const note = "Prometheus has no bot_baseline_* counters %s, so the comparisons with usual values were not tested for that time.\n"
+	const note = "Prometheus has no bot_baseline_deviation gauges %s, so BotTrafficStopped and the comparisons with usual values " +
+		"were not tested for that time.\n"
 	switch {
 	case first.Equal(c.now):
 		fmt.Fprintf(out, note, "in the time range")
@@ -187,12 +188,11 @@ func (c *checker) firings(ctx context.Context, a *rules.Alert) (map[string]*aler
 // therefore the shortest of three durations: ten minutes, the rule's pending period, and a tenth of
 // its shortest window. It is never less than a minute.
 //
-// A rule on usual values waits only one minute by default, but it is expensive and its value changes
-// little in a few minutes. It gets a longer step, and fires at the first true step.
+// A rule on usual values has no window, and an incident lasts longer than a few minutes.
 func backtestStep(a *rules.Alert, expr string) (step, pendingFor time.Duration, err error) {
 	const longest, learnedStep = 10 * time.Minute, 5 * time.Minute
 	pendingFor = time.Duration(a.For)
-	if isLearned(a) && pendingFor <= time.Minute {
+	if isLearned(a) && pendingFor == 0 {
 		return learnedStep, 0, nil
 	}
 

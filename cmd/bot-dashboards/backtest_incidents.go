@@ -35,7 +35,7 @@ func (all alertHistories) add(a *rules.Alert, t *alertTimeline) {
 		all[key] = &alertHistory{labels: t.labels}
 	}
 	h := all[key]
-	h.lasting = h.lasting || len(a.Stateful.Defs()) > 0
+	h.lasting = h.lasting || a.ReadsOwnState()
 	for _, p := range t.fired {
 		h.periods = append(h.periods, firingPeriod{p.from, p.until.Add(t.step + t.keepFiringFor)})
 	}

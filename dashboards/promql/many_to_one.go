@@ -14,6 +14,11 @@ func (e Expr) AddIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("+", 
 // MulIgnoring returns e * o, and matches series like [Expr.AddIgnoring].
 func (e Expr) MulIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("*", l, o, precMul) }
 
+// AndIgnoring keeps the series of e that have a match in o, and matches series like [Expr.AddIgnoring].
+func (e Expr) AndIgnoring(l metric.Label, o Expr) Expr {
+	return e.match("and ignoring ("+l.Name+")", o, precAnd, o.labels)
+}
+
 // CompareOn is like [Expr.Compare], but compares each series of o with all series of e that agree with it in the given labels.
 func (e Expr) CompareOn(op string, o Expr, on ...metric.Label) Expr {
 	names := labelNames(on)

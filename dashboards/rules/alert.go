@@ -30,8 +30,6 @@ type Alert struct {
 
 	Expr   promql.Expr // the alert fires for each series in the result
 	period Duration    // how far back the rule's value reaches
-	// Stateful replaces Expr in Prometheus if it is set. Unlike Expr, it may read recorded series and ALERTS.
-	Stateful promql.Expr
 
 	// The annotation texts are templates that can use $value and $labels.
 	Summary     string
@@ -44,20 +42,16 @@ type Alert struct {
 	Meaning, Threshold string
 
 	expr      string
-	stateful  string
-	records   []rule    // recording rules that Stateful reads
-	group     string    // alerts that share recording rules have a rule group of their own
+	comment   string    // follows the condition in the comment above the rule
 	facts     string    // replaces Summary in Prometheus, whose templates can run queries
-	linkStart string    // template for the start of the dashboard link's time range, and its trailing window
+	linkStart string    // template for the start of the dashboard link's time range
 	shortest  Duration  // the shortest window of a rule that has several
 	pending   *Duration // replaces the setting "for"
 }
 
 // Range returns the time range that a link to the alert's dashboard opens. It covers two of the
 // rule's periods, so that a chart also shows the time before the problem began.
-func (a *Alert) Range() Duration { return rangeFor(a.period) }
-
-func rangeFor(period Duration) Duration { return max(IncidentRange, 2*period) }
+func (a *Alert) Range() Duration { return max(IncidentRange, 2*a.period) }
 
 // The labels of the released recorded series, and of the dashboard variables that links set. Alerts have
 // further labels; see [builder.perInstallation].
@@ -123,22 +117,13 @@ func (sel selection) addAlert(a Alert) {
 		a.Dashboard = by
 	}
 	a.Expr = sel.withoutOverridden(a.Expr)
-	if len(a.Stateful.Defs()) > 0 {
-		a.Stateful = sel.withoutOverridden(a.Stateful)
-	}
 	for _, text := range []*string{&a.Summary, &a.Description, &a.Threshold} {
 		// Round percentages to two digits, because small samples do not support more.
 		*text = strings.ReplaceAll(expandSettings(*text, a.Settings), "$value | humanizePercentage", "$value | "+percentFormat)
 	}
-	for _, template := range []*string{&a.facts, &a.Cause, &a.linkStart} {
-		*template = sel.withBotVariable(*template)
-	}
 	var err error
 	if a.expr, err = a.Expr.PromQL(); err != nil {
 		sel.errs = append(sel.errs, fmt.Errorf("failed to build the query of alert %s: %w", a.Name, err))
-	}
-	if a.stateful, err = a.Stateful.PromQL(); err != nil {
-		sel.errs = append(sel.errs, fmt.Errorf("failed to build the Prometheus query of alert %s: %w", a.Name, err))
 	}
 	sel.alerts = append(sel.alerts, &a)
 }

@@ -28,6 +28,8 @@ type Common struct {
 	Disabled bool     `yaml:"disabled" doc:"Set to true to turn the alert off."`
 	Severity string   `yaml:"severity" doc:"One of critical, warning or info."`
 	For      Duration `yaml:"for" least:"0s" doc:"How long the condition must be true before the alert fires."`
+	// Standalone says that an alert that could explain this one is off. See [alertSpec.explainedBy].
+	Standalone bool `yaml:"-"`
 }
 
 func (c Common) common() Common { return c }
@@ -54,8 +56,7 @@ type Share struct {
 type Rate struct {
 	Share    `yaml:",inline"`
 	Adaptive `yaml:",inline"`
-	// Chosen reports whether the configuration file names the threshold or the severity, even with its default value.
-	Chosen bool `yaml:"-"`
+	Chosen   bool `yaml:"-" names:"above"` // see [Alerts.markChosen]
 }
 
 // Quantile configures an alert on a quantile of durations.
@@ -110,6 +111,7 @@ type ShareDrop struct {
 	Window   Duration `yaml:"window" doc:"Time window to evaluate."`
 	Factor   float64  `yaml:"factor" most:"1" lenient:"true" doc:"Threshold, as a fraction of yesterday's and last week's rates."`
 	MinCount float64  `yaml:"min_count" doc:"Minimum number of chats with a handover request, both yesterday and expected today."`
+	Chosen   bool     `yaml:"-" names:"factor"`
 }
 
 // NoAnswers configures the alert on a bot that does not answer.
@@ -130,7 +132,7 @@ type Score struct {
 	Window   Duration `yaml:"window" doc:"Time window to evaluate."`
 	Below    float64  `yaml:"below" least:"1" most:"5" lenient:"true" doc:"Threshold for the average rating, from 1 to 5."`
 	MinCount float64  `yaml:"min_count" doc:"Minimum number of CSAT ratings in the window."`
-	Chosen   bool     `yaml:"-"` // the configuration file names the threshold, even with its default value
+	Chosen   bool     `yaml:"-" names:"below"`
 }
 
 // ScoreDrop configures an alert on a drop in the average CSAT rating. The settings after Adaptive

@@ -14,8 +14,9 @@ import (
 type alertSpec struct {
 	key      string // key of the alert's settings in the configuration
 	defaults settings
-	name     string // name of the alert; defaults to key
-	perBot   bool   // whether the settings can be overridden for a bot or channel
+	name     string   // name of the alert; defaults to key
+	perBot   bool     // whether the settings can be overridden for a bot or channel
+	causes   []string // see explainedBy
 	addRules func(*builder, alertSpec)
 }
 
@@ -65,6 +66,13 @@ func removed(key string, perBot bool) alertSpec {
 // this one.
 func (spec alertSpec) namedAs(name string) alertSpec {
 	spec.name = name
+	return spec
+}
+
+// explainedBy names the alerts whose incidents keep this alert quiet. If one of them is off, this alert reports those
+// incidents itself.
+func (spec alertSpec) explainedBy(keys ...string) alertSpec {
+	spec.causes = keys
 	return spec
 }
 
@@ -136,11 +144,13 @@ func (a Alerts) propagateDisabled() Alerts {
 }
 
 // set changes one field of an alert's settings.
-func (a Alerts) set(key, field string, value any) {
-	s := reflect.New(reflect.TypeOf(a[key])).Elem()
-	s.Set(reflect.ValueOf(a[key]))
-	s.FieldByName(field).Set(reflect.ValueOf(value))
-	a[key] = settingsIn(s)
+func (a Alerts) set(key, field string, value any) { a[key] = withField(a[key], field, value) }
+
+func withField(s settings, field string, value any) settings {
+	changed := reflect.New(reflect.TypeOf(s)).Elem()
+	changed.Set(reflect.ValueOf(s))
+	changed.FieldByName(field).Set(reflect.ValueOf(value))
+	return settingsIn(changed)
 }
 
 // selection is the context for building an alert's rules for a subset of bots and channels. Each

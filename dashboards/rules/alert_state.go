@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"slices"
+
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
@@ -19,12 +21,17 @@ var (
 	}}
 )
 
-// ruleOutput selects a series that rules write. Such a series has only the target labels of its installation.
-func (sel selection) ruleOutput(d *metric.Def) promql.Selector {
-	return promql.Scope{BotChannel: sel.scope.BotChannel, Installation: sel.scope.Installation}.Of(d)
+// firing selects the firing alerts with a name. They have only the target labels of their installation.
+func (sel selection) firing(name string) promql.Selector {
+	scope := promql.Scope{BotChannel: sel.scope.BotChannel, Installation: sel.scope.Installation}
+	return scope.Of(alertSeries).Is(alertName, name).Is(alertState, "firing")
 }
 
-// firing selects the firing alerts with the given names.
-func (sel selection) firing(names ...string) promql.Selector {
-	return sel.ruleOutput(alertSeries).Is(alertName, names...).Is(alertState, "firing")
+// wasFiring returns the alerts of a selector that fired in the last hour. Unlike the current value of ALERTS, they
+// outlast a restart of Prometheus.
+func wasFiring(alerts promql.Selector) promql.Expr {
+	return alerts.EachOver("last_over_time", hour.window())
 }
+
+// ReadsOwnState reports whether the alert has a lower threshold while it fires, which a backtest cannot reproduce.
+func (a *Alert) ReadsOwnState() bool { return slices.Contains(a.Expr.Defs(), alertSeries) }

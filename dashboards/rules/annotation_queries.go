@@ -7,6 +7,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
@@ -20,64 +21,47 @@ type cause struct {
 
 // annotation returns an alert annotation template that queries and names the likely cause when the
 // alert fires. The template expands to nothing if no label value's count grew.
-func (c cause) annotation(s promql.Scope, w Duration) string {
+func (c cause) annotation(b *builder, w Duration) string {
 	if c.text == "" {
 		return ""
 	}
-	s = printfScope(s)
+	s := printfScope(b.scope)
 	now := s.Count(c.count, w.window(), "", c.label)
 	more := now.Sub(s.Count(c.count, w.window(), day.window(), c.label).Or(promql.Number(0).Mul(now))).Where(">", 0).Top(1)
-	return withQuery(more, labelArguments()) + labelSentence(c.label, c.text) + "{{ end }}"
+	return declareSubject(b.perBot()) + withQuery(more) + labelSentence(c.label, c.text) + "{{ end }}"
 }
 
-// printfScope returns a scope for a query that an annotation template uses as a backquoted printf
-// format. The format's arguments are [botVariable] and the values of the given labels.
-func printfScope(s promql.Scope, args ...metric.Label) promql.Scope {
+// printfScope returns a scope for a query that [withQuery] restricts to the subject of an alert.
+func printfScope(s promql.Scope) promql.Scope {
 	s.Target = slices.Clone(s.Target)
 	s.BotChannel = []string{"%[1]s"}
 	for i, matchers := range s.Target {
 		s.Target[i] = strings.NewReplacer("%", "%%", "`", `\x60`).Replace(matchers)
 	}
-	for i, l := range args {
-		s.BotChannel = append(s.BotChannel, fmt.Sprintf("%s=%%[%d]q", l.Name, i+2))
-	}
 	return s
 }
 
 // withQuery returns the start of a template block that runs a query from a [printfScope]. The block is
-// skipped if the query has no result.
-func withQuery(e promql.Expr, arguments string) string {
-	return "{{ with query (printf `" + mustPromQL(e) + "`" + arguments + ") }}"
+// skipped if the query has no result. The template must start with [declareSubject].
+func withQuery(e promql.Expr) string { return "{{ with " + subjectQuery(e) + " | query }}" }
+
+// subjectQuery returns a template command for the text of a query from a [printfScope].
+func subjectQuery(e promql.Expr) string {
+	return "printf `" + strings.ReplaceAll(mustPromQL(e), "\n", " ") + "` $subject"
 }
 
-// botVariable is a template variable with the matchers for an alert's installation, bot and channel.
-const botVariable = "$bot"
-
-// withBotVariable declares [botVariable] at the start of a template that uses it.
-func (b *builder) withBotVariable(template string) string {
-	if !strings.Contains(template, botVariable) {
-		return template
-	}
-	readsRecords := strings.Contains(template, ":bot_")
+// declareSubject returns a template action that stores matchers for the alert's values of the given labels, and more matchers.
+func declareSubject(labels []metric.Label, more ...string) string {
 	var matchers, values []string
-	for _, l := range b.perBot() {
+	for _, l := range labels {
 		value := "$labels." + l.Name
-		if isCluster(l) && !readsRecords {
+		if isCluster(l) {
 			value = scrapedCluster
 		}
 		matchers = append(matchers, l.Name+"=%q")
 		values = append(values, value)
 	}
-	return fmt.Sprintf("{{ %s := printf `%s` %s }}%s", botVariable, strings.Join(matchers, ","), strings.Join(values, " "), template)
-}
-
-// labelArguments returns the arguments for a query from a [printfScope] with the same labels.
-func labelArguments(labels ...metric.Label) string {
-	text := " " + botVariable
-	for _, l := range labels {
-		text += " $labels." + l.Name
-	}
-	return text
+	return fmt.Sprintf("{{ $subject := printf `%s` %s }}", strings.Join(append(matchers, more...), ","), strings.Join(values, " "))
 }
 
 // labelSentence returns a template for a sentence about a label of a query's first result. In
@@ -87,15 +71,8 @@ func labelSentence(l metric.Label, format string) string {
 	return `{{ with . | first | label "` + l.Name + `" }} ` + fmt.Sprintf(format, "{{ . }}") + "{{ end }}"
 }
 
-// topicCause returns a cause that reports the topic with the largest increase in chats that had the
-// given outcome. It returns the zero value if the topics module was removed.
-func topicCause(outcome fmt.Stringer) cause {
-	for _, m := range catalog() {
-		if m.Name == "topics" {
-			chats := m.Defs[0]
-			return cause{collectors.All(chats).Is("outcome", outcome), chats.Label("topic"),
-				`Compared with yesterday, the number of such chats increased most for the topic "%s".`}
-		}
-	}
-	return cause{}
-}
+func isCluster(l metric.Label) bool { return l.Name == "cluster" }
+
+// scrapedCluster is a template expression for an alert's cluster. It is empty if no exporter has that label, because
+// vmalert and Thanos Ruler add their external labels to alerts.
+var scrapedCluster = fmt.Sprintf("(or (and (query (printf `%s{cluster=%%q}` $labels.cluster)) $labels.cluster) ``)", self.Ready.Name)

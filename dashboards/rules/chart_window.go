@@ -12,23 +12,17 @@ const minChartWindow = 15 * minute
 type View struct{ Range, Window Duration }
 
 // String returns the part of the link that follows "from=now-".
-func (v View) String() string { return v.Range.String() + windowParameter + v.Window.String() }
-
-// View returns the view that shows the alert. Its window is 0 if the rule has none.
-func (a *Alert) View() View { return View{a.Range(), chartWindowFor(cmp.Or(a.shortest, a.period))} }
-
-func chartWindowFor(period Duration) Duration {
-	if period == 0 {
-		return 0
+func (v View) String() string {
+	if v.Window == 0 {
+		return v.Range.String()
 	}
-	return max(minChartWindow, period)
+	return v.Range.String() + windowParameter + v.Window.String()
 }
 
-// linkStartFor returns a template for the start of a dashboard link's time range, followed by its trailing window.
-func linkStartFor(period Duration) string {
-	start := timeTemplate(-rangeFor(period))
-	if period == 0 {
-		return start
+// View returns the view that shows the alert. Its window is 0 if the dashboard should choose one.
+func (a *Alert) View() View {
+	if a.period == 0 || a.Labels[alertBaseline.Name] == learned {
+		return View{Range: a.Range()}
 	}
-	return start + windowParameter + chartWindowFor(period).String()
+	return View{a.Range(), max(minChartWindow, cmp.Or(a.shortest, a.period))}
 }

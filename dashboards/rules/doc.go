@@ -16,9 +16,8 @@
 // only a KPI and some texts. The KPI alerts are in kpi_alerts.go, and the recording rules are in
 // recording_rules.go.
 //
-// Every alert has an expression that reads only the exporter's metrics, so that it works in Grafana
-// and in backtests. In Prometheus, an alert may instead read ALERTS and the recording rules in its own
-// group, so that it lasts for a whole incident. See worse_than_usual.go and baseline_records.go.
+// An alert has the same expression in Prometheus, in Grafana and in backtests. The exporter detects
+// and remembers incidents (see package baseline), so no alert needs a recording rule.
 //
 // The package contains no metric names as strings, does no I/O and knows nothing about the layout
 // of dashboards. By convention, the UID of an alert's dashboard is "bot-" followed by the alert's

@@ -47,11 +47,11 @@ func newBuilder(cfg Config) *builder {
 	given := cfg
 	given.Alerts = cfg.Alerts.propagateDisabled()
 	given.Overrides = slices.Clone(cfg.Overrides)
-	cfg.Alerts = cfg.Alerts.resolveSensitivity().propagateDisabled()
+	cfg.Alerts = cfg.Alerts.resolveSensitivity().propagateDisabled().markStandalone()
 	cfg.Overrides = slices.Clone(cfg.Overrides)
 	for i := range cfg.Overrides {
 		given.Overrides[i].Alerts = cfg.Overrides[i].Alerts.propagateDisabled()
-		cfg.Overrides[i].Alerts = cfg.Overrides[i].Alerts.resolveSensitivity().propagateDisabled()
+		cfg.Overrides[i].Alerts = cfg.Overrides[i].Alerts.resolveSensitivity().propagateDisabled().markStandalone()
 	}
 	b := &builder{given: given, cfg: cfg, scope: promql.Rules(), limits: map[string]Limit{}}
 	if s := strings.TrimSpace(cfg.Selector); s != "" {

@@ -5,26 +5,27 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
+
+const llmErrors = "BotModelErrorsHigh"
 
 // kpiAlerts returns the alerts that are evaluated per bot and channel, grouped by module.
 func kpiAlerts() []alertSpec {
 	return []alertSpec{
 		// Handover
 		alert("BotHandoverRateHigh", Rate{Share: Share{
-			Common: Common{Severity: warning, For: 10 * minute}, Windows: []Duration{hour, day}, Above: 0.3, MinCount: 50,
+			Common: Common{Severity: warning, For: 10 * minute}, Windows: []Duration{hour, day},
+			Above: collectors.HandoverBaseline.Threshold.Value, MinCount: 50,
 		}, Adaptive: automatic}, shareAlert{
 			kpi:      collectors.ChatsHandoverRate,
 			rate:     "chat handover rate",
 			wholes:   "chats",
 			parts:    "included a request for a human agent",
 			meaning:  "Users ask for a human agent in a high percentage of chats.",
-			cause:    topicCause(session.Escalated),
 			baseline: collectors.HandoverBaseline, affected: "chats had a handover",
-			followsLLM: true, oftenHigh: true,
-		}.highOrUnusual),
+			exempt: ", or to a bot that is new or usually near it",
+		}.highOrUnusual).explainedBy(llmErrors),
 		// This rule exists only if the user has configured it, or if BotHandoverRateHigh does not compare with usual values.
 		alert("BotHandoverRateAboveLastWeek", LastWeek{
 			Common: Common{Severity: warning, For: 30 * minute}, Window: 6 * hour, Factor: 1.5, Points: 0.05, MinCount: 200,
@@ -37,7 +38,7 @@ func kpiAlerts() []alertSpec {
 		}.aboveLastWeek).namedAs("BotHandoverRateHigh"),
 		alert("BotHandoverFell", ShareDrop{
 			Common: Common{Severity: warning, For: 15 * minute}, Window: 2 * hour, Factor: 0.33, MinCount: 20,
-		}, fallAlert{collectors.ChatsHandoverRate, collectors.HandoverBaseline}.add),
+		}, fallAlert{collectors.ChatsHandoverRate, collectors.HandoverBaseline}.add).explainedBy(llmErrors),
 		alert("BotHandoverWaitLong", Quantile{
 			Common: Common{Severity: warning, For: 20 * minute}, Window: hour, Quantile: 0.75, Above: 5 * minute, MinCount: 20,
 		}, quantileAlert{
@@ -58,8 +59,11 @@ func kpiAlerts() []alertSpec {
 			const w, few = 30 * minute, 5
 			accepted := collectors.All(collectors.HandoverWait)
 			long := sel.scope.Of(collectors.HandoverOldestRecentWait).Now().Max(sel.perBot()...).Where(">", s.Above.seconds())
-			e := sel.withMinCount(long, collectors.Takeovers.Numerator, w, 0, few).And(sel.count(accepted, w, 0).Where("==", 0)).
-				And(sel.count(accepted, 6*hour, 0).Where(">", 0))
+			anyAccepted := func(w Duration) promql.Expr {
+				return sel.scope.Series(accepted.Series[0]).Increase(w.window()).Where(">", 0)
+			}
+			e := sel.withMinCount(long, collectors.Takeovers.Numerator, w, 0, few)
+			e = e.Unless(anyAccepted(w), sel.perBot()...).And(anyAccepted(6*hour), sel.perBot()...)
 			return e.And(sel.minCountAround(accepted, w, day).Where(">=", few)).Unless(sel.minCountAround(accepted, w, week).Where("==", 0))
 		}, Alert{
 			Window: "now",
@@ -77,11 +81,12 @@ func kpiAlerts() []alertSpec {
 		alert("BotHandoverUnanswered", Share{
 			Common: Common{Severity: warning, For: 15 * minute}, Windows: []Duration{day}, Above: 0.5, MinCount: 50,
 		}, shareAlert{
-			kpi:     collectors.UnansweredRequests,
-			rate:    "missed handover rate",
-			wholes:  "handover requests",
-			parts:   "were missed, which means that the chat closed before a human agent joined",
-			meaning: "Many users ask for a human agent, but their chats close before a human agent accepts the request.",
+			kpi:      collectors.UnansweredRequests,
+			rate:     "missed handover rate",
+			wholes:   "handover requests",
+			parts:    "were missed, which means that the chat closed before a human agent joined",
+			meaning:  "Many users ask for a human agent, but their chats close before a human agent accepts the request.",
+			reported: collectors.All(collectors.HandoverWait),
 		}.high),
 
 		// Chats
@@ -101,7 +106,8 @@ func kpiAlerts() []alertSpec {
 			meaning: "The bot takes a long time to respond to user messages.",
 		}.high),
 		alert("BotFallbackRateHigh", Rate{Share: Share{
-			Common: Common{Severity: warning, For: 10 * minute}, Windows: []Duration{hour}, Above: 0.2, MinCount: 100,
+			Common: Common{Severity: warning, For: 10 * minute}, Windows: []Duration{hour},
+			Above: collectors.FallbackBaseline.Threshold.Value, MinCount: 100,
 		}, Adaptive: automatic}, shareAlert{
 			kpi:    collectors.FallbackRate,
 			rate:   "fallback rate",
@@ -110,10 +116,11 @@ func kpiAlerts() []alertSpec {
 			meaning: "A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand " +
 				"the user.",
 			baseline: collectors.FallbackBaseline, affected: "bot messages were fallbacks",
-			followsLLM: true, manyPerChat: true, oneUserCanRaise: true,
-		}.highOrUnusual),
+			manyPerChat: true, exempt: ", or if very few chats raise the rate",
+		}.highOrUnusual).explainedBy(llmErrors),
 		alert("BotChatsAbandoned", Rate{Share: Share{
-			Common: Common{Severity: warning, For: 15 * minute}, Windows: []Duration{6 * hour}, Above: 0.3, MinCount: 60,
+			Common: Common{Severity: warning, For: 15 * minute}, Windows: []Duration{6 * hour},
+			Above: collectors.AbandonmentBaseline.Threshold.Value, MinCount: 60,
 		}, Adaptive: automatic}, shareAlert{
 			kpi:    collectors.AbandonedChats,
 			rate:   "abandonment rate",
@@ -121,17 +128,16 @@ func kpiAlerts() []alertSpec {
 			parts:  "ended with an unanswered user message or with a fallback",
 			meaning: "A high percentage of chats end with an unanswered user message, or right after the bot failed to " +
 				"understand the user. Only engaged chats (chats with a user message or a handover) are included.",
-			cause:    topicCause(session.Abandoned),
 			baseline: collectors.AbandonmentBaseline, affected: "engaged chats were abandoned",
-			followsLLM: true,
-		}.highOrUnusual),
+		}.highOrUnusual).explainedBy(llmErrors),
 
 		// Segments
 		segmentAlert(),
 
 		// Feedback
 		alert("BotNegativeFeedbackHigh", Rate{Share: Share{
-			Common: Common{Severity: warning, For: 30 * minute}, Windows: []Duration{day}, Above: 0.4, MinCount: 100,
+			Common: Common{Severity: warning, For: 30 * minute}, Windows: []Duration{day},
+			Above: collectors.FeedbackBaseline.Threshold.Value, MinCount: 100,
 		}, Adaptive: automatic}, shareAlert{
 			kpi:      collectors.NegativeShare,
 			rate:     "negative feedback rate",
@@ -139,16 +145,16 @@ func kpiAlerts() []alertSpec {
 			parts:    "were negative (thumbs down)",
 			meaning:  "A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).",
 			baseline: collectors.FeedbackBaseline, affected: "feedback ratings were negative",
-			followsLLM: true, manyPerChat: true, oneUserCanRaise: true,
-		}.highOrUnusual),
+			manyPerChat: true, exempt: ", or if very few chats raise the rate",
+		}.highOrUnusual).explainedBy(llmErrors),
 
 		// Satisfaction
 		alert("BotCSATLow", Score{
-			Common: Common{Severity: warning, For: hour}, Window: week, Below: 3.5, MinCount: 50,
-		}, selection.csatLow),
+			Common: Common{Severity: warning, For: hour}, Window: week, Below: collectors.CSATBaseline.Threshold.Value, MinCount: 50,
+		}, selection.csatLow).explainedBy("BotCSATDropped"),
 		alert("BotCSATDropped", ScoreDrop{
 			Common: Common{Severity: warning, For: hour}, Adaptive: automatic, Window: week, Before: 2, Points: 0.4, MinCount: 200,
-		}, selection.csatDropped),
+		}, selection.csatDropped).explainedBy(llmErrors),
 		ruleOverPeriod("BotCSATResponseCollapsed", ResponseDrop{
 			Common: Common{Severity: warning, For: hour}, Window: day, Before: week, Factor: 0.5, MinCount: 100,
 		}, func(sel selection, s ResponseDrop) (promql.Expr, Duration) {
@@ -178,8 +184,9 @@ func kpiAlerts() []alertSpec {
 		}, selection.trafficStopped),
 
 		// Models and tools
-		alert("BotModelErrorsHigh", Rate{Share: Share{
-			Common: Common{Severity: warning, For: 5 * minute}, Windows: []Duration{15 * minute, 6 * hour}, Above: 0.1, MinCount: 50,
+		alert(llmErrors, Rate{Share: Share{
+			Common: Common{Severity: warning, For: 5 * minute}, Windows: []Duration{15 * minute, 6 * hour},
+			Above: collectors.LLMErrorBaseline.Threshold.Value, MinCount: 50,
 		}, Adaptive: automatic}, shareAlert{
 			kpi:     collectors.FailedLLMCalls,
 			rate:    "LLM error rate",
@@ -195,7 +202,8 @@ func kpiAlerts() []alertSpec {
 			Common: Common{Severity: warning, For: 30 * minute}, Window: day, Weeks: 2, Factor: 2, Above: 5, MinCount: 100,
 		}, selection.costHigh),
 		alert("BotToolErrorsHigh", Rate{Share: Share{
-			Common: Common{Severity: warning, For: 10 * minute}, Windows: []Duration{hour}, Above: 0.2, MinCount: 40,
+			Common: Common{Severity: warning, For: 10 * minute}, Windows: []Duration{hour},
+			Above: collectors.ToolErrorBaseline.Threshold.Value, MinCount: 40,
 		}, Adaptive: automatic}, shareAlert{
 			kpi:      collectors.ToolErrorRate,
 			rate:     "tool error rate",
@@ -221,7 +229,7 @@ func kpiAlerts() []alertSpec {
 		}.aboveLastWeek),
 		alert("BotEvaluationScoreDropped", GradeChange{
 			Common: Common{Severity: warning, For: hour}, Adaptive: automatic, Window: day, Before: week, Points: 0.1, MinCount: 50,
-		}, selection.gradeChanged),
+		}, selection.gradeChanged).explainedBy(llmErrors),
 
 		// Events
 		alert("BotEventsLate", Quantile{
@@ -238,7 +246,7 @@ func kpiAlerts() []alertSpec {
 
 // noAnswers adds the rules for BotSilent, which fires if users write but the bot does not answer.
 // Greetings and proactive messages do not count as answers, because a broken bot may still send
-// them. New chats must have started, or the users might only be talking to human agents. The bot
+// them. New chats must have started, and human agents must not have answered most questions. The bot
 // must also have answered before, because some producers never report bot messages.
 func (sel selection) noAnswers(s NoAnswers) {
 	answers := collectors.TimeToAnswer.Denominator
@@ -246,6 +254,8 @@ func (sel selection) noAnswers(s NoAnswers) {
 		e := sel.count(collectors.UserMessageCount.Numerator, w, 0).Where(">=", minCount)
 		e = sel.withMinCount(e, collectors.Chats.Numerator, w, 0, newChats).
 			And(sel.count(answers, w, 0).Where("==", 0)).And(sel.count(answers, before, 0).Where(">", 0))
+		byAnyone := sel.count(collectors.All(collectors.ResponseTime), w, 0)
+		e = e.Unless(byAnyone.Compare(">", promql.Number(0.5).Mul(sel.count(collectors.All(collectors.Questions), w, 0))))
 		sel.addAlert(Alert{
 			Window: w.String(), Module: "chats", Settings: s, Expr: e, period: w,
 			Summary: botChannelPrefix + "no responses for " + w.amount() + ", although users sent {{ $value | printf \"%.0f\" }} messages.",
@@ -253,7 +263,8 @@ func (sel selection) noAnswers(s NoAnswers) {
 				"The threshold is %s user messages.", w.words(), botChannelText, formatNumber(minCount)),
 			Meaning: "Users send messages, but the bot does not respond to any of them.",
 			Threshold: fmt.Sprintf("the bot has not responded for %s. In that period, users must have sent at least %s messages and "+
-				"started %s or more chats. The bot must also have responded at some time in the last %s",
+				"started %s or more chats, and human agents must have answered at most half of the questions. "+
+				"The bot must also have responded at some time in the last %s",
 				w, formatNumber(minCount), formatNumber(newChats), before),
 		})
 	}
@@ -270,18 +281,16 @@ func (sel selection) noAnswers(s NoAnswers) {
 func (sel selection) costHigh(s Spend) {
 	cost := collectors.Cost.Numerator
 	in := collectors.Currency // costs in different currencies cannot be added
-	above := func(usual promql.Expr) promql.Expr {
-		limit := promql.Number(s.Factor).Mul(usual).Add(promql.Number(s.Above))
-		return sel.count(cost, s.Window, 0, in).Compare(">", limit)
-	}
-	chats := collectors.Chats.Numerator
+	factor, margin := promql.Number(s.Factor), promql.Number(s.Above)
 	calls := sel.count(collectors.AllLLMCalls.Numerator, s.Window, 0)
-	parts := round(week.seconds() / s.Window.seconds())
-	part := sel.count(chats, week, s.Window).Div(sel.count(chats, s.Window, 0)).Where("<", parts).
-		Or(promql.Number(0).Mul(calls).Add(promql.Number(parts)))
-	e := above(sel.count(cost, s.Window, week, in)).And(above(sel.count(cost, week, s.Window, in).Per(part)))
+	// The window's share of last week's chats is at least its share of the week, even if there are no chats.
+	windows := round(week.seconds() / s.Window.seconds())
+	chats := sel.count(collectors.Chats.Numerator, s.Window, 0).Add(promql.Number(1))
+	share := chats.Div(sel.count(collectors.Chats.Numerator, week, s.Window).Add(promql.Number(windows))).Func("clamp_min", round(1/windows))
+	e := sel.count(cost, s.Window, 0, in).Compare(">", factor.Mul(sel.count(cost, s.Window, week, in)).Add(margin))
+	e = e.Compare(">", factor.Mul(sel.count(cost, week, s.Window, in)).MulIgnoring(in, share).Add(margin))
 	a := Alert{
-		Expr: e.And(calls.Where(">=", s.MinCount), sel.perBot()...), period: s.Window,
+		Expr: e.AndIgnoring(in, calls.Where(">=", s.MinCount)), period: s.Window,
 		Summary: botChannelPrefix + "LLM calls cost {{ $value | printf \"%.2f\" }} {{ $labels.currency }} in the last " +
 			"{window:words}, more than {factor} times the usual cost.",
 		Description: "The threshold for " + botChannelText + " is {factor} times the usual cost, plus {above} " +
@@ -289,7 +298,7 @@ func (sel selection) costHigh(s Spend) {
 			"week, and last week's cost per chat times the current number of chats. The bot may be making more LLM " +
 			"calls, or using more tokens per call.",
 		Cause: cause{cost, collectors.LLMCost.Label("model"),
-			`Compared with yesterday, the cost increased most for the model "%s".`}.annotation(sel.scope, s.Window),
+			`Compared with yesterday, the cost increased most for the model "%s".`}.annotation(sel.builder, s.Window),
 		Meaning: "LLM calls cost far more than they did a week ago.",
 		Threshold: "the LLM cost in the last {window} is unusually high. The threshold is {factor} times the usual cost, " +
 			"plus {above} units of the currency. The period must have at least {min_count} LLM calls. The usual " +

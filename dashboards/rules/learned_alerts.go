@@ -1,9 +1,12 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
@@ -13,112 +16,60 @@ const (
 	fixed   = "fixed"
 )
 
-// usualAlert describes the rule that fires if a KPI is worse than usual.
-type usualAlert struct {
-	baseline   *collectors.Baseline
-	name       string   // name of the KPI in the documentation
-	problem    string   // summary for Grafana, in which $value is the KPI's value
-	facts      facts    // summary for Prometheus
-	causes     []string // alerts whose incidents include those of this alert
-	followsLLM bool     // an LLM outage makes the KPI worse
-	margin     float64  // added to the deviation of 1 at which the rule fires
-	// covered optionally returns further windows that cannot start the alert, because another rule has reported them.
-	covered func(comparison) promql.Expr
+// incidentAlert describes the rule that fires while the exporter reports an incident.
+type incidentAlert struct {
+	baseline *collectors.Baseline
+	test     baseline.Test // 0 for all tests of the baseline
+	prefix   string        // starts the summary, and names its subject
+	problem  string        // a clause such as "the fallback rate is higher than usual"
+	sample   string        // follows the number of observations, such as "chats had a handover"
 }
 
-// addWorseThanUsual completes a with the rule's queries and summaries, and adds it.
-func (sel selection) addWorseThanUsual(u usualAlert, s Adaptive, a Alert) {
-	c := comparison{sel, u.baseline}
-	all := c.forAllBots()
-	deviationRule, sizeRule, ongoingRule := all.recordIncident()
-	firedRule := all.recordFired(append([]string{sel.spec.key}, u.causes...)...)
-	a.records = append(all.recordSums(), deviationRule, firedRule, sizeRule, ongoingRule)
-	if u.baseline == collectors.LLMErrorBaseline {
-		a.records = append(a.records, all.recordLLMImpact())
+// matchers select the alert's part of the exporter's gauges.
+func (i incidentAlert) matchers() []string {
+	list := []string{fmt.Sprintf("%s=%q", collectors.BaselineKPI.Name, i.baseline.Name)}
+	if i.test != 0 && len(i.baseline.Tests) > 1 {
+		list = append(list, fmt.Sprintf("%s=%q", collectors.Direction.Name, i.baseline.Direction(i.test)))
 	}
+	return list
+}
 
-	threshold := round((1 + u.margin) * s.tolerance())
-	starts := c.series(deviationSeries).Each().Where(">", threshold)
-	a.Threshold = u.name + " is worse than usual"
-	if u.covered != nil {
-		starts = starts.Unless(u.covered(c), c.subject(alertWindow)...)
+func (i incidentAlert) series(scope promql.Scope, d *metric.Def) promql.Selector {
+	scope.BotChannel = slices.Concat(scope.BotChannel, i.matchers())
+	return scope.Of(d)
+}
+
+// rule completes a with the rule's query and texts. The incident must reach the given deviation.
+func (i incidentAlert) rule(sel selection, deviation float64, a Alert) Alert {
+	reaches := func(d *metric.Def) promql.Expr {
+		return i.series(sel.scope, d).Each().Max(sel.perBot(i.baseline.Per...)...).Where(">=", deviation)
 	}
-	pages := a.Settings.common().Severity == critical
-	if u.followsLLM && !pages {
-		a.records = append(a.records, all.recordLLMEffect())
-		starts = starts.Unless(c.series(llmEffectSeries).Each())
+	if a.Settings == nil {
+		a.Settings = sel.settings
+	}
+	a.Expr = reaches(collectors.BaselineDeviation)
+	a.Threshold = i.problem
+	a.comment = "The gauge is 1 or more from when chance and an ordinary bad day cannot explain that, until a recovery."
+	switch common := a.Settings.common(); {
+	case len(i.baseline.Causes) == 0:
+	case common.Standalone || common.Severity == critical:
+		a.Expr = a.Expr.Or(reaches(collectors.IncidentExplained))
+	case len(i.baseline.Causes) == 1:
 		a.Threshold += ", unless LLM errors explain it"
+	default:
+		a.Threshold += ", unless an incident of the whole bot explains it"
 	}
-	if len(u.causes) > 0 && !pages {
-		starts = starts.Unless(c.fired(learned, u.causes...), c.perBot(alertWindow)...)
-	}
-	a.Stateful = c.untilRecovered(starts)
-	a.Expr = c.worseWithoutState(threshold)
 
-	a.Summary = u.facts.prefix + u.problem
-	a.facts, a.linkStart = u.facts.templates(c, comparison.unusualWindows)
-	c.addLearned(a)
-}
-
-// addLearned adds a rule that compares with a learned baseline.
-func (c comparison) addLearned(a Alert) {
-	// The condition already allows for chance, so the rule waits only if the user asked for it.
-	if c.settings.common().For == c.spec.defaults.common().For {
-		a.pending = new(minute)
+	// The gauge already allows for chance, so the rule waits only if the user asked for it.
+	if sel.settings.common().For == sel.spec.defaults.common().For {
+		a.pending = new(Duration(0))
 	}
 	a.Suffix = learned
 	a.Labels = map[string]string{alertBaseline.Name: learned}
-	a.group = c.baseline.Name
 	a.period = 12 * hour
 	a.Description = a.Meaning + a.Description
-	c.addAlert(a)
-}
-
-// untilRecovered returns a condition that starts with one of the given windows, and lasts while the incident is
-// ongoing. A window that overlaps the previous incident cannot start another.
-func (c comparison) untilRecovered(starts promql.Expr) promql.Expr {
-	starts = starts.Unless(c.fired(learned, c.spec.key), c.subject(alertWindow)...)
-	// Unlike ALERTS, the last recorded value outlasts a downtime of Prometheus.
-	ongoing := c.series(ongoingSeries).Is(alertName, c.spec.key).EachOver("last_over_time", day.window())
-	return starts.Or(ongoing.Where("==", 1)).Aggregate("group", c.subject()...)
-}
-
-// maxSlowSample is the sample size above which a rule without state ignores the windows of more than a few hours.
-const maxSlowSample = 2000
-
-// worseWithoutState returns the KPI's value in the shortest window that is worse than usual. A long window holds an
-// incident long after its end, so it counts only for small bots, and only while the next shorter window agrees.
-func (c comparison) worseWithoutState(threshold float64) promql.Expr {
-	var list []promql.Expr
-	for i, w := range usualWindows {
-		s := c.inlined(w)
-		sample := s.observations.Where(">", 0)
-		if w.step > 0 {
-			sample = sample.Where("<", maxSlowSample)
-		}
-		worse := s.observed.Div(sample).And(c.deviation(s).Where(">", threshold))
-		if w.step > 0 {
-			worse = worse.And(c.deviation(c.inlined(usualWindows[i-1])).Where(">", calmDeviation))
-		}
-		if w.length >= severalDays {
-			worse = worse.And(c.olderThan(severalDays).Each(), c.subject()...)
-		}
-		list = append(list, worse)
-	}
-	return promql.Union(list...)
-}
-
-// windowOf returns the shortest window that is at least as long as the given duration, or else the longest window.
-func windowOf(length Duration) usualWindow {
-	return usualWindows[slices.IndexFunc(usualWindows, func(w usualWindow) bool { return w.length >= min(length, week) })]
-}
-
-// windowsFrom returns the windows that are at least as long as the given duration.
-func windowsFrom(length Duration) (list []Duration) {
-	for _, w := range usualWindows {
-		if w.length >= length {
-			list = append(list, w.length)
-		}
-	}
-	return list
+	a.Summary = i.prefix + i.problem + "."
+	a.facts = i.facts(sel.builder)
+	a.linkStart = i.linkStart(sel.builder, a.Range())
+	return a
 }

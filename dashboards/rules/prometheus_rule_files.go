@@ -95,53 +95,34 @@ func splitGroup(g group) (list []group) {
 	return append(list, g)
 }
 
-// reads reports whether r reads the series that one of the other rules records, or the alerts that it fires.
+// reads reports whether r reads the series that one of the other rules records.
 func (r rule) reads(others []rule) bool {
-	return slices.ContainsFunc(others, func(o rule) bool {
-		if o.Record != "" {
-			return strings.Contains(r.Expr, o.Record)
-		}
-		sameAlert := o.Alert == r.Alert && o.Labels["override"] == r.Labels["override"]
-		return sameAlert && strings.Contains(r.Expr, alertSeries.Name)
-	})
+	return slices.ContainsFunc(others, func(o rule) bool { return o.Record != "" && strings.Contains(r.Expr, o.Record) })
 }
 
-// alertGroups returns the rule groups for a module's alerts. Each recording rule comes just before the first alert that reads it.
+// alertGroups returns the rule group for a module's alerts, or nil if it has none.
 func alertGroups(cfg Config, module string, alerts []*Alert) []group {
-	var groups []group
+	g := group{Name: "bot-" + module + ".alerts", Interval: interval}
 	for _, a := range alerts {
 		if a.Module != module {
 			continue
 		}
-		name := strings.TrimSuffix("bot-"+module+".alerts."+a.group, ".")
-		i := slices.IndexFunc(groups, func(g group) bool { return g.Name == name })
-		if i < 0 {
-			i = len(groups)
-			groups = append(groups, group{Name: name, Interval: interval})
-		}
-		groups[i].add(cfg, a)
-	}
-	return groups
-}
-
-// add appends an alert, preceded by any of its recording rules that are missing from the group.
-func (g *group) add(cfg Config, a *Alert) {
-	for _, record := range a.records {
-		if !slices.ContainsFunc(g.Rules, func(r rule) bool { return r.Expr == record.Expr }) {
-			g.Rules = append(g.Rules, record)
+		g.Rules = append(g.Rules, a.prometheusRule(cfg))
+		if a.Slow {
+			g.Interval = slowInterval
 		}
 	}
-	g.Rules = append(g.Rules, a.prometheusRule(cfg))
-	if a.Slow {
-		g.Interval = slowInterval
+	if len(g.Rules) == 0 {
+		return nil
 	}
+	return []group{g}
 }
 
 func (a *Alert) prometheusRule(cfg Config) rule {
-	r := rule{Alert: a.Name, Expr: cmp.Or(promql.Indent(a.stateful), a.expr), Labels: a.labels(),
+	r := rule{Alert: a.Name, Expr: promql.Indent(a.expr), Labels: a.labels(),
 		Annotations: a.annotations(cfg, "$labels", func(text string) string { return text })}
 	condition, _, _ := strings.Cut(a.Threshold, ". ")
-	r.comment = "Fires if " + strings.Join(strings.Fields(condition), " ") + "."
+	r.comment = strings.TrimSpace("Fires if " + strings.Join(strings.Fields(condition), " ") + ".\n" + a.comment)
 	r.Annotations["summary"] = cmp.Or(a.facts, a.Summary)
 	r.Annotations["description"] += a.Cause + a.whyCommand()
 	// Only Prometheus alerts need a time range in the link. Grafana-managed alerts already link to
@@ -150,7 +131,7 @@ func (a *Alert) prometheusRule(cfg Config) rule {
 	if len(a.Dashboard) == 0 {
 		separator = "?"
 	}
-	r.Annotations["dashboard_url"] += separator + "from=" + cmp.Or(a.linkStart, linkStartFor(a.period)) + "&to=now"
+	r.Annotations["dashboard_url"] += separator + "from=" + cmp.Or(a.linkStart, "now-"+a.View().String()) + "&to=now"
 	if cfg.ConversationsURL != "" && len(a.Dashboard) >= len(perBot) {
 		r.Annotations["conversations_url"] = withLabelTemplates(cfg.ConversationsURL)
 	}

@@ -85,22 +85,34 @@ type shareAlert struct {
 	cause   cause
 
 	// These fields are for alerts that also compare with usual values.
-	baseline        *collectors.Baseline
-	affected        string // completes the sentence "41 of 120", such as "LLM calls failed"
-	followsLLM      bool   // an LLM outage raises the rate
-	oftenHigh       bool   // many healthy bots are above the default threshold, so it is not a target
-	manyPerChat     bool   // the baseline caps the influence of each chat
-	oneUserCanRaise bool   // an angry user can push the rate above the threshold
+	baseline    *collectors.Baseline
+	affected    string // completes the sentence "41 of 120", such as "LLM calls failed"
+	exempt      string // names further subjects to which the default threshold does not apply
+	manyPerChat bool   // the baseline caps the influence of each chat
 
 	per        []metric.Label   // additional grouping labels
 	prefix     string           // template that starts the summary and names its subject; defaults to the bot and channel
 	minCountOf collectors.Count // the count that must reach the min_count setting; defaults to the denominator
 	counted    string           // describes minCountOf; defaults to wholes
+	reported   collectors.Count // if set, the bot must have had such events before the window, or it may not report them
 }
 
 // description returns a sentence, without its period, that spells out what the ratio measures.
 func (a shareAlert) description(w Duration) string {
 	return fmt.Sprintf("In the last %s, {{ $value | humanizePercentage }} of %s %s", w.words(), a.wholes, a.parts)
+}
+
+// measured returns the ratio in a window whose denominator is at least minCount.
+func (a shareAlert) measured(sel selection, w Duration, minCount float64) promql.Expr {
+	whole := sel.count(a.kpi.Denominator, w, 0, a.per...)
+	if parts := a.kpi.Denominator.Series; len(parts) == 2 && parts[0].Metric.PerPair() { // they have the same labels
+		increase := func(i int) promql.Expr { return sel.scope.Series(parts[i]).Increase(w.window()) }
+		whole = increase(0).Add(increase(1)).Sum(sel.perBot(a.per...)...)
+	}
+	if minCount > 0 {
+		whole = whole.Where(">=", minCount)
+	}
+	return sel.count(a.kpi.Numerator, w, 0, a.per...).Div(whole)
 }
 
 // longWindow is the shortest window that would keep an alert firing long after the problem ends.
@@ -109,23 +121,29 @@ const longWindow = 6 * hour
 // above returns the ratio in a window if it is above its threshold. A long window has no result
 // once recent data is back below the threshold.
 func (a shareAlert) above(sel selection, s Share, w Duration) promql.Expr {
-	minCountOf := a.minCountOf
-	if minCountOf.Series == nil {
-		minCountOf = a.kpi.Denominator
+	ratio := func(w Duration, minCount float64) promql.Expr {
+		if a.minCountOf.Series == nil {
+			return a.measured(sel, w, minCount)
+		}
+		return sel.withMinCount(a.measured(sel, w, 0), a.minCountOf, w, 0, minCount, a.per...)
 	}
-	e := sel.ratio(a.kpi, w, 0, a.per...).Where(">", s.Above)
-	last := w / 4
-	recent := sel.ratio(a.kpi, last, 0, a.per...)
-	switch {
+	e := ratio(w, s.MinCount).Where(">", s.Above)
+	switch last := w / 4; {
 	case w >= day: // small bots have no chats at night, so do not require recent data
-		e = e.Unless(recent.Where("<=", s.Above)).And(sel.existedAgo(a.kpi.Denominator, w, a.per...))
+		e = e.Unless(a.measured(sel, last, 0).Where("<=", s.Above))
 	case w >= longWindow:
-		e = sel.withMinCount(e.And(recent.Where(">", s.Above)), minCountOf, last, 0, s.MinCount/4, a.per...)
+		e = e.And(ratio(last, s.MinCount/4).Where(">", s.Above))
+	}
+	switch {
+	case a.reported.Series != nil:
+		e = e.And(sel.existedAgo(a.reported, w).Where(">", 0))
+	case w >= day:
+		e = e.And(sel.existedAgo(a.kpi.Denominator, w, a.per...))
 	}
 	if short := slices.Min(s.Windows); w > short {
-		e = e.Unless(sel.withMinCount(sel.ratio(a.kpi, short, 0, a.per...).Where("<=", s.Above), minCountOf, short, 0, s.MinCount/4, a.per...))
+		e = e.Unless(ratio(short, s.MinCount/4).Where("<=", s.Above))
 	}
-	return sel.withMinCount(e, minCountOf, w, 0, s.MinCount, a.per...)
+	return e
 }
 
 // high adds one rule per configured window, which fires if the ratio is above its threshold.
@@ -144,7 +162,7 @@ func (a shareAlert) high(sel selection, s Share) {
 			Summary: fmt.Sprintf("%sthe %s was {{ $value | humanizePercentage }} in the last %s (threshold %s).",
 				prefix, a.rate, w.words(), formatPercent(s.Above)),
 			Description: a.description(w) + lately + ".",
-			Cause:       a.cause.annotation(sel.scope, w), Meaning: a.meaning,
+			Cause:       a.cause.annotation(sel.builder, w), Meaning: a.meaning,
 			Threshold: fmt.Sprintf("the %s in the last %s is above %s. That period must have at least %s %s%s",
 				a.rate, w, formatPercent(s.Above), formatNumber(s.MinCount), cmp.Or(a.counted, a.wholes), recovery),
 		})
@@ -161,13 +179,20 @@ func (a shareAlert) aboveLastWeek(sel selection, s LastWeek) {
 	if !s.Disabled {
 		sel.recordLimit(a.kpi, 0, 0, 0)
 	}
-	high := sel.ratio(a.kpi, s.Window, 0).Compare(">", sel.scaledRatio(s.Factor, a.kpi, week, s.Window).Add(promql.Number(s.Points)))
-	recovered := promql.Number(6*s.Factor).Mul(sel.count(a.kpi.Numerator, s.Window/6, 0)).Compare("<", sel.count(a.kpi.Numerator, s.Window, 0))
+	affected := sel.scope.Series(a.kpi.Numerator.Series[0])
+	before := affected.Ago(s.Window.window()).Increase(baselineWindow)
+	if a.kpi.MissingIsZero {
+		before = before.Or(promql.Number(0).Mul(affected.Now()))
+	}
+	usual := promql.Number(s.Factor).Mul(before.Sum(sel.perBot()...)).Div(sel.count(a.kpi.Denominator, week, s.Window).Where(">=", s.MinCount))
+	high := a.measured(sel, s.Window, s.MinCount).Compare(">", usual.Add(promql.Number(s.Points)))
+	lately := promql.Number(s.Factor).Mul(affected.EachOver("rate", (s.Window / 6).window()))
+	recovered := lately.Sub(affected.EachOver("rate", s.Window.window())).Sum(sel.perBot()...).Where("<", 0)
 	threshold := fmt.Sprintf("%s times the rate of the previous week, plus %s percentage points",
 		formatNumber(s.Factor), formatNumber(100*s.Points))
 	sel.addAlert(Alert{
 		Window: "last week", period: s.Window,
-		Expr: sel.withMinCountInBoth(high.Unless(recovered), a.kpi, s.Window, week, s.MinCount),
+		Expr: high.Unless(recovered),
 		Summary: fmt.Sprintf("%sthe %s rose to {{ $value | humanizePercentage }}, more than %s times the rate of the previous week.",
 			botChannelPrefix, a.rate, formatNumber(s.Factor)),
 		Description: a.description(s.Window) + ". The threshold is " + threshold + ".",

@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -24,7 +25,7 @@ func segmentAlert() alertSpec {
 	return alert("BotSegmentUnhealthy", SegmentRise{
 		Common: Common{Severity: warning, For: 15 * minute}, Adaptive: automatic,
 		Windows: []Duration{hour, 12 * hour, 3 * day}, Margin: 0.15, MinCount: 9,
-	}, selection.segmentUnhealthy)
+	}, selection.segmentUnhealthy).explainedBy(llmErrors, "BotHandoverRateHigh", "BotChatsAbandoned")
 }
 
 // baselinePadding is added to the number of affected chats in the baseline. A segment with
@@ -43,25 +44,20 @@ const (
 	segmentMeaning  = "One segment (a customer, plan or region) has far more handovers or abandoned chats than usual."
 )
 
-// segmentMargin raises the deviation at which a segment fires, because a bot can have hundreds of segments, and
-// each of them can cause a false alarm.
-const segmentMargin = 0.3
-
 // segmentUnhealthy adds the rules for BotSegmentUnhealthy. Each rule covers both rates, so that they
 // share the query for the number of chats.
 func (sel selection) segmentUnhealthy(s SegmentRise) {
 	if s.enabled() {
-		sel.addWorseThanUsual(usualAlert{
-			baseline: collectors.SegmentBaseline, name: "a segment's escalation or abandonment rate",
-			causes: []string{"BotHandoverRateHigh", "BotChatsAbandoned"}, followsLLM: true,
-			problem: "the " + segmentRateName + " is {{ $value | humanizePercentage }}, which is unusually high.",
-			facts:   facts{segmentPrefix, "engaged chats " + segmentVerb},
-			margin:  segmentMargin,
-		}, s.Adaptive, Alert{Settings: s, Module: "segments", Meaning: segmentMeaning, Dashboard: perSegment, Slow: true})
+		a := incidentAlert{
+			baseline: collectors.SegmentBaseline, prefix: segmentPrefix,
+			problem: "the " + segmentRateName + " is higher than usual", sample: "engaged chats " + segmentVerb,
+		}.rule(sel, s.deviation(), Alert{Module: "segments", Meaning: segmentMeaning, Dashboard: perSegment})
+		a.Threshold = strings.Replace(a.Threshold, "the "+segmentRateName, "a segment's escalation or abandonment rate", 1)
+		sel.addAlert(a)
 	}
 	if !s.enabled() || isTuned(s, sel.spec.defaults) {
 		for _, w := range s.Windows {
-			sel.addAlert(segmentRule{s, w, sel.perBot(collectors.Segment), sel.perBot(collectors.Segment, segmentOutcome)}.withMargin(sel.scope))
+			sel.addAlert(segmentRule{s, w, sel.perBot(collectors.Segment), sel.perBot(collectors.Segment, segmentOutcome)}.withMargin(sel))
 		}
 	}
 }
@@ -79,14 +75,15 @@ type segmentRule struct {
 //
 // On the square root scale, the standard error of a rate is at most 1/(2√n), so the default min_count
 // of 9 corresponds to 6 standard errors. The margin allows for the variation between days.
-func (r segmentRule) withMargin(s promql.Scope) Alert {
+func (r segmentRule) withMargin(sel selection) Alert {
+	s := sel.scope
 	tolerance := promql.Number(round(r.Margin * r.Margin)).Add(promql.Number(r.MinCount).Div(r.chats(s)))
 	baseline := r.baseline(s)
 	threshold := baseline.Func("sqrt").AddIgnoring(segmentOutcome, tolerance.Func("sqrt")).Squared()
 
 	a := Alert{
 		Window: r.window.String(), Expr: r.rate(s).Compare(">", threshold), period: r.window, Slow: true, Dashboard: perSegment,
-		Cause: r.baselineAnnotation(s), Meaning: segmentMeaning,
+		Cause: r.baselineAnnotation(sel.builder), Meaning: segmentMeaning,
 	}
 	a.Summary = segmentPrefix + "the " + segmentRateName + " rose to {{ $value | humanizePercentage }} in the last " + r.window.words() + "."
 	a.Description = "In the last " + r.window.words() + ", {{ $value | humanizePercentage }} of the engaged chats of segment " +
@@ -125,23 +122,12 @@ func (r segmentRule) baseline(s promql.Scope) promql.Expr {
 }
 
 // baselineAnnotation returns an annotation template that reports the segment's earlier rate.
-func (r segmentRule) baselineAnnotation(s promql.Scope) string {
-	rate := segmentValue(printfScope(s, collectors.Segment, segmentOutcome), baselineWindow, r.baselineEnd().window())
-	return withQuery(rate, labelArguments(collectors.Segment, segmentOutcome)) +
-		" In the week before, the rate was {{ . | first | value | " + percentFormat + " }}.{{ end }}"
-}
-
-// segmentValue returns the query for one rate of one segment. The scope's last matcher selects the outcome.
-func segmentValue(s promql.Scope, w, ago promql.Window) promql.Expr {
-	count := func(chats promql.Selector) promql.Expr {
-		if ago != "" {
-			chats = chats.Ago(ago)
-		}
-		return chats.Increase(w).Sum()
-	}
-	affected := count(s.Of(collectors.SegmentChats)).Or(promql.Number(0).Func("vector"))
-	s.BotChannel = s.BotChannel[:len(s.BotChannel)-1]
-	return affected.Per(count(engagedChats(s)))
+func (r segmentRule) baselineAnnotation(b *builder) string {
+	s := printfScope(b.scope)
+	ago := r.baselineEnd().window()
+	rates := affectedChats(s).Ago(ago).Increase(baselineWindow).Sum(segmentOutcome).Per(engagedChats(s).Ago(ago).Increase(baselineWindow).Sum())
+	return declareSubject(r.perSegment) + withQuery(rates) + `{{ range . }}{{ if eq (label "outcome" .) $labels.outcome }}` +
+		" In the week before, the rate was {{ value . | " + percentFormat + " }}.{{ end }}{{ end }}{{ end }}"
 }
 
 // affectedChats selects the chats that had a handover or were abandoned.

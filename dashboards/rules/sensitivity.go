@@ -34,8 +34,8 @@ func (a Adaptive) check() error {
 
 func (a Adaptive) enabled() bool { return a.Sensitivity != sensitivityOff }
 
-// tolerance returns the factor for the distance between a KPI's usual value and its threshold.
-func (a Adaptive) tolerance() float64 {
+// deviation returns the value of the exporter's gauge at which the alert fires.
+func (a Adaptive) deviation() float64 {
 	if a.Sensitivity == sensitivityLow {
 		return 1.5
 	}
@@ -93,7 +93,7 @@ func isTuned(s, defaults settings) bool {
 	return false
 }
 
-// markChosen sets [Rate.Chosen] and [Score.Chosen] for the alerts whose threshold or severity is in the YAML.
+// markChosen sets an alert's field Chosen if the YAML has the threshold that the field's tag names, even with its default value.
 func (a Alerts) markChosen(decode func(any) error) error {
 	var written map[string]any
 	if err := decode(&written); err != nil {
@@ -101,10 +101,10 @@ func (a Alerts) markChosen(decode func(any) error) error {
 	}
 	for key, value := range written {
 		named, _ := value.(map[string]any)
-		if _, ok := a[key].(Rate); ok && (named["above"] != nil || named["severity"] != nil) {
-			a.set(key, "Chosen", true)
+		if a[key] == nil {
+			continue
 		}
-		if _, ok := a[key].(Score); ok && named["below"] != nil {
+		if f, ok := reflect.TypeOf(a[key]).FieldByName("Chosen"); ok && named[f.Tag.Get("names")] != nil {
 			a.set(key, "Chosen", true)
 		}
 	}
@@ -115,15 +115,28 @@ func (a Alerts) markChosen(decode func(any) error) error {
 func sameValues(a, b settings) bool { return reflect.DeepEqual(withoutChosen(a), withoutChosen(b)) }
 
 func withoutChosen(s settings) settings {
-	switch s := s.(type) {
-	case Rate:
-		s.Chosen = false
-		return s
-	case Score:
-		s.Chosen = false
-		return s
+	if s == nil {
+		return nil
+	}
+	if _, ok := reflect.TypeOf(s).FieldByName("Chosen"); ok {
+		return withField(s, "Chosen", false)
 	}
 	return s
+}
+
+// markStandalone returns a copy with [Common.Standalone] set. The sensitivities must be resolved.
+func (a Alerts) markStandalone() Alerts {
+	a = maps.Clone(a)
+	isOff := func(key string) bool {
+		s := a[key]
+		return s != nil && (s.common().Disabled || s.common().Severity == info || sensitivityOf(s) == sensitivityOff)
+	}
+	for _, spec := range alertSpecs() {
+		if slices.ContainsFunc(spec.causes, isOff) && sensitivityOf(a[spec.key]) != sensitivityOff {
+			a.set(spec.key, "Standalone", true)
+		}
+	}
+	return a
 }
 
 // warnAboutSensitivities says where the sensitivity "auto" does not mean "normal".

@@ -47,10 +47,10 @@ func (s NoTraffic) validate() error {
 // has the next lower severity.
 func (sel selection) trafficStopped(s NoTraffic) {
 	t := trafficAlert{sel, s, collectors.UserMessageCount.Numerator}
-	t.addUrgent(s.BusyWindow, s.BusyAbove)
-	t.addUrgent(s.Window, s.Above)
+	t.addHourly(s.BusyWindow, s.BusyAbove, collectors.SuddenOnset)
+	t.addHourly(s.Window, s.Above, collectors.SuddenOnset)
 	t.s.Severity = lowerSeverity(s.Severity)
-	t.addSmall()
+	t.addHourly(s.SmallWindow, s.SmallAbove, collectors.AnyOnset)
 	t.addQuiet()
 }
 
@@ -61,98 +61,52 @@ type trafficAlert struct {
 	messages collectors.Count
 }
 
-// perHour returns the messages per hour around an earlier time.
-func (t trafficAlert) perHour(ago Duration) promql.Expr {
-	return t.sel.minCountAround(t.messages, hour, ago)
-}
-
 func (t trafficAlert) inLast(w Duration) promql.Expr { return t.sel.count(t.messages, w, 0) }
 
-func (t trafficAlert) addUrgent(w Duration, above float64) {
-	// Use the busiest recent 6-hour window, so that this condition stays true several hours into an outage.
-	today := t.sel.scope.Count(t.messages, "6h:30m", "", t.sel.perBot()...).Over("max_over_time", "6h", "1h")
-	lastWeek := t.perHour(week).Where(">", above).And(today.Where(">", 3*above))
-	yesterday := t.perHour(day).Where(">", above).And(t.inLast(6*hour).Where(">", 3*above))
-	// If this time was quiet two weeks ago, and so was the hour before the silence, the busy day was an exception.
-	hourBefore := t.sel.count(t.messages, hour, w)
-	afterCampaign := t.perHour(2*week).Where("<", above/2).And(hourBefore.Where("<", above))
-	t.addHourly(w, above, lastWeek.Or(yesterday).Unless(afterCampaign), ". The bot must also have had traffic earlier in the day. "+
-		"If it had less than half that rate at this time two weeks ago, it must have reached the rate in the hour before the silence")
-}
-
-func (t trafficAlert) addSmall() {
-	above := t.s.SmallAbove
-	yesterday := t.perHour(day).Where(">", above).And(t.inLast(6*hour).Where(">", above))
-	t.addHourly(t.s.SmallWindow, above, t.perHour(week).Where(">", above).Or(yesterday), "")
-}
-
-func (t trafficAlert) addHourly(w Duration, above float64, expected promql.Expr, alsoRequired string) {
-	t.add(w, expected, `it usually gets at least {{ $value | printf "%.0f" }} per hour at this time`,
-		fmt.Sprintf("At this time yesterday or last week, the bot must have received more than %s messages per hour%s",
-			formatNumber(above), alsoRequired))
+func (t trafficAlert) addHourly(w Duration, above float64, onset string) {
+	usual := t.sel.scope.Of(collectors.SilenceUsual).Is(collectors.SilenceOnset, onset).Now().Sum(t.sel.perBot()...)
+	threshold := fmt.Sprintf("At this time yesterday or last week, the bot must have received more than %s messages per hour", formatNumber(above))
+	if onset == collectors.SuddenOnset {
+		threshold += ". It must also have had traffic earlier in the day"
+	}
+	t.add(w, usual.Where(">", above), `it usually gets at least {{ $value | printf "%.0f" }} per hour at such a time`, threshold)
 }
 
 func (t trafficAlert) addQuiet() {
 	const weekend = 2 * day
 	w := t.s.QuietWindow
 	missed := t.sel.count(t.messages, day, week).Where(">", t.s.QuietAbove).Unless(t.inLast(day).Where(">", 0))
-	expected := missed.Over("count_over_time", (w+weekend).window(), day.window()).Where(">=", float64(w/day))
-	t.add(w, expected, "it got messages on {{ $value }} of the same weekdays a week earlier",
+	days := missed.Over("count_over_time", (w+weekend).window(), day.window())
+	t.add(w, days.Where(">=", float64(w/day)), "it got messages on {{ $value }} of the same weekdays a week earlier",
 		fmt.Sprintf("On the same weekdays a week earlier, the bot must have received more than %s messages per day",
 			formatNumber(t.s.QuietAbove)))
 }
 
-// add adds the rule for one window. The query expected has a result if the window should have messages.
+// add adds the rule for one window. The query expected has a result if the silence should have had messages.
 func (t trafficAlert) add(w Duration, expected promql.Expr, usual, threshold string) {
-	stopped := t.silent(expected, w)
-	stateful := stopped.Unless(t.sel.asScraped(t.reportedByOthers(w)), t.sel.perBot()...).Or(t.stillDown(w))
+	silence := t.sel.scope.Of(collectors.Silence).Each().Min(t.sel.perBot()...)
+	stopped := expected.And(silence.Where(">=", w.seconds()))
+	if w < day {
+		stopped = t.unlessBehind(stopped, w)
+	}
 	t.sel.addAlert(Alert{
-		Window: w.String(), Module: "traffic", Settings: t.s, period: w,
-		Expr: t.unlessMuted(stopped, w), Stateful: t.unlessMuted(stateful, w),
-		Summary: botChannelPrefix + "no user messages for " + w.amount() + ", although " + usual + ".",
-		// The value 1 comes from stillDown, which does not know the usual traffic.
-		facts:       botChannelPrefix + "no user messages for " + w.amount() + " or more{{ if gt $value 1.0 }}, although " + usual + "{{ end }}.",
+		Window: w.String(), Module: "traffic", Settings: t.s, period: w, Expr: t.unlessMuted(stopped, w),
+		Summary:     botChannelPrefix + "no user messages for " + w.amount() + " or more, although " + usual + ".",
 		Description: "Either users cannot reach " + botChannelText + ", or its events are not reaching the exporter.",
 		Meaning:     "The bot receives no user messages at a time when it usually receives some.",
-		Threshold: fmt.Sprintf("there were no user messages for %s at a time that usually has some, and keeps firing until they return, "+
-			"for up to 7d. %s", w, threshold),
+		Threshold: fmt.Sprintf("there were no user messages for %s at a time that usually has some, and keeps firing until they return. "+
+			"It gives up after about a week. %s", w, threshold),
 	})
 }
 
-// silent keeps the series of e that had no messages in the window. A missing series counts as no messages, but only
-// if an exporter was ready at both ends of the window.
-func (t trafficAlert) silent(e promql.Expr, w Duration) promql.Expr {
-	// With slow or missed scrapes, the samples inside the window cover too little of it, so also compare its ends.
-	// An offset finds the scrape before its time, so it is shorter than the window, but no shorter than the slowest scrapes.
-	const slowestScrape = 5 * minute
-	start := min(w, max(w-2*minute, slowestScrape)).window()
-	total := t.sel.scope.Series(t.messages.Series[0])
-	grew := total.Now().Sum(t.sel.perBot()...).Compare(">", total.Ago(start).Now().Sum(t.sel.perBot()...))
+// unlessBehind removes the silences that the exporter sees only because it is still counting older messages, or was
+// not ready at both ends of the window.
+func (t trafficAlert) unlessBehind(e promql.Expr, w Duration) promql.Expr {
 	ready := t.sel.scope.Of(self.Ready)
-	return e.Unless(t.inLast(w).Where(">", 0)).Unless(grew).
-		And(ready.Each().Where("==", 1), t.sel.perInstallation()...).
-		And(ready.Ago(start).Each().Where("==", 1), t.sel.perInstallation()...)
-}
-
-// reportedByOthers has a result if the rule for another window has fired during the silence, with at least the same severity.
-func (t trafficAlert) reportedByOthers(w Duration) promql.Expr {
-	others := t.sel.firing(t.sel.spec.key).Not(alertWindow, w.String())
-	if t.s.Severity == t.sel.settings.common().Severity {
-		others = others.Is(alertSeverity, t.s.Severity)
-	}
-	if w >= day { // this rule counts whole days, so it sees an outage up to a day longer
-		return others.EachOver("count_over_time", (w+day).window()+":1h")
-	}
-	return others.EachOver("count_over_time", w.window())
-}
-
-// stillDown has the value 1 for a firing rule until a message arrives, or the last message is a week old.
-func (t trafficAlert) stillDown(w Duration) promql.Expr {
-	firing := t.sel.firing(t.sel.spec.key).Is(alertWindow, w.String()).Is(alertSeverity, t.s.Severity)
-	// A message must stay in this window for longer than keep_firing_for, or it could not resolve the alert.
-	resumed := t.inLast(min(w, hour)+t.sel.cfg.KeepFiring).Where(">", 0)
-	inUse := t.sel.scope.Count(t.messages, "7d:2h", "", t.sel.perBot()...).Where(">", 0)
-	return t.sel.asScraped(firing.Each()).Aggregate("group", t.sel.perBot()...).Unless(resumed).And(inUse)
+	e = e.Unless(t.inLast(w).Where(">", 0))
+	e = e.And(ready.Each().Where("==", 1), t.sel.perInstallation()...)
+	earlier := ready.Ago(w.window()).EachOver("last_over_time", hour.window()) // Prometheus may have been down
+	return e.And(earlier.Where("==", 1), t.sel.perInstallation()...)
 }
 
 func (t trafficAlert) unlessMuted(e promql.Expr, w Duration) promql.Expr {

@@ -70,8 +70,8 @@ func warnAboutDefaultPendingPeriods(file *yaml.Node, w *Warnings) {
 		chosen := written.Sensitivity == sensitivityNormal || written.Sensitivity == sensitivityLow
 		applies := chosen || written.Sensitivity != sensitivityOff && len(written.Others) == 0
 		if applies && *written.For == a.Settings.common().For {
-			w.Add(path+".for", *written.For, fmt.Sprintf("that is the default, with which the comparison with usual values waits only %s; "+
-				"to delay it too, use another value, such as %s", a.For, *written.For+minute))
+			w.Add(path+".for", *written.For, fmt.Sprintf("that is the default, with which the comparison with usual values does not wait; "+
+				"to delay it too, use another value, such as %s", *written.For+minute))
 		}
 		return false
 	})

@@ -23,7 +23,7 @@ func (a *Alert) whyCommand() string {
 	if !slices.Contains(whyAlerts, a.Name) {
 		return ""
 	}
-	text := " To find out what the affected chats have in common, run: bot-exporter why " + a.Name
+	text := " To see what the affected chats share, run: bot-exporter why " + a.Name
 	filters := perBot
 	if len(a.Dashboard) > len(perBot) {
 		filters = a.Dashboard
@@ -32,7 +32,7 @@ func (a *Alert) whyCommand() string {
 		if l.Name == promql.Job.Name { // not a field of events
 			continue
 		}
-		text += "{{ if match \"^[A-Za-z0-9._-]+$\" $labels." + l.Name + " }} --" + l.Name + "={{ $labels." + l.Name + " }}{{ end }}"
+		text += "{{ if match `^[\\w.-]+$` $labels." + l.Name + " }} --" + l.Name + "={{ $labels." + l.Name + " }}{{ end }}"
 	}
-	return text + " --to={{ with query \"vector(time())\" }}{{ (. | first | value | toTime).Format \"2006-01-02T15:04:05Z\" }}{{ end }}"
+	return text + "{{ with query \"vector(time())\" }} --to={{ (first . | value | toTime).Format \"2006-01-02T15:04:05Z\" }}{{ end }}"
 }

@@ -36,7 +36,7 @@ rules:
       factor: 1.5 # Threshold, as a multiple of the previous week's rate.
       points: 0.05 # Margin added to the threshold, from 0 to 1 (0.05 means 5 percentage points).
       min_count: 200 # Minimum sample size, both in the window and in the previous week.
-    # Users ask for a human agent far less often than usual. The handover feature may be broken.
+    # Users have almost stopped asking for a human agent. The handover feature may be broken.
     BotHandoverFell:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -204,7 +204,7 @@ rules:
       factor: 2 # Threshold, as a multiple of the previous week's rate.
       points: 0.05 # Margin added to the threshold, from 0 to 1 (0.05 means 5 percentage points).
       min_count: 100 # Minimum sample size, both in the window and in the previous week.
-    # An evaluator (a person or program that scores the bot's responses) gives clearly different scores than in the previous period.
+    # An evaluator (a person or program that scores the bot's responses) gives clearly different scores than before.
     BotEvaluationScoreDropped:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.

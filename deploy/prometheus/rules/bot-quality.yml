@@ -7,14 +7,16 @@ groups:
       - alert: BotBlocksAboveLastWeek
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
-          / sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[1h]))
-          > 2 * (sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h))
-          or 0 * sum by (cluster, namespace, job, bot, channel) (bot_guardrail_checks_total))
-          / sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) + 0.05
-          unless 12 * sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[10m]))
-          < sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[1h])) >= 100
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) >= 100
+          / (sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[1h])) >= 100)
+          > 2 * sum by (cluster, namespace, job, bot, channel) (
+            increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h)
+            or 0 * bot_guardrail_checks_total{result="blocked"}
+          )
+          / (sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) >= 100) + 0.05
+          unless sum by (cluster, namespace, job, bot, channel) (
+            2 * rate(bot_guardrail_checks_total{result="blocked"}[10m])
+            - rate(bot_guardrail_checks_total{result="blocked"}[1h])
+          ) < 0
         for: 15m
         keep_firing_for: 10m
         labels:
@@ -22,51 +24,21 @@ groups:
           severity: warning
           window: last week
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=1h&to=now
-          description: 'In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotBlocksAboveLastWeek{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+          dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-3h&var-smoothing=1h&to=now
+          description: 'In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotBlocksAboveLastWeek{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the guardrail block rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 2 times the rate of the previous week.'
-      # Fires if the average score has changed sharply in the last 1d, or has been lower for 4d.
+      # Fires if the average score is higher or lower than usual, unless LLM errors explain it.
+      # The gauge is 1 or more from when chance and an ordinary bad day cannot explain that, until a recovery.
       - alert: BotEvaluationScoreDropped
-        expr: |-
-          sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
-          / sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
-          and (
-            abs(
-              sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
-              / sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
-              - sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 1d))
-              / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 1d)) >= 50)
-            )
-            > sqrt(0.01 + 3.5 / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d])) >= 50))
-            or sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
-            / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
-            - sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[4d:1h]))
-            / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[4d:1h])) >= 50) > 0.1
-            and sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
-            / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
-            - sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d:1h]))
-            / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d:1h])) >= 50) > 0.1
-            or sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
-            / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
-            - sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d:1h]))
-            / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d:1h])) >= 1) > 0.05
-            and on (cluster, namespace, job, bot, channel, evaluator) (
-              group without (cluster) (
-                ALERTS{alertname="BotEvaluationScoreDropped",alertstate="firing"}
-                unless on (cluster) last_over_time(bot_exporter_ready[1d])
-              )
-              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
-              or ignoring (cluster) ALERTS{alertname="BotEvaluationScoreDropped",alertstate="firing"}
-            )
-          )
-        for: 1h
+        expr: max by (cluster, namespace, job, bot, channel, evaluator) (bot_baseline_deviation{kpi="evaluation_score"}) >= 1
         keep_firing_for: 10m
         labels:
+          baseline: learned
           module: quality
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=1d&to=now
-          description: 'The alert compares the last day with an earlier period of 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ $labels.bot }} on {{ $labels.channel }} changed, or the evaluator now scores them differently.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotEvaluationScoreDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+          dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $subject := printf `namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"` $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800` $subject | query }}{{ . | first | value | printf "%.0f" }}000{{ else }}now-1d{{ end }}&to=now
+          description: 'An evaluator (a person or program that scores the bot''s responses) gives clearly different scores than before. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses changed, or the evaluator now scores them differently.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotEvaluationScoreDropped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average score from evaluator {{ $labels.evaluator }} changed by more than 0.1, to {{ $value | printf "%.2f" }}.'
+          summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator }}Evaluator {{ $labels.evaluator }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} scores averaged {{ printf `sum(bot_incident_observed{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} is usual{{ else }}the average score is higher or lower than usual{{ end }}.'

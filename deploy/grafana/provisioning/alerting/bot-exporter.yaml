@@ -19,67 +19,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: |-
-                sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[20m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[20m])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[20m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="handover"}[20m]))
-                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[20m])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1h])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="handover"}[1h]))
-                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[3h])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="handover"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[8h:10m])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="handover"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="handover"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h])) ^ 2)) > 0.5
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="handover"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m])) ^ 2)) > 0.5
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[3d:1h])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) ^ 2)) > 0.5
-                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[7d:2h])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="handover"}[7d:2h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h])) ^ 2)) > 0.5
-                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
+              expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="up"}) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -117,7 +57,7 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 1m
+        for: 0s
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
@@ -126,7 +66,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Users ask for a human agent in a high percentage of chats.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate is higher than usual.'
         labels:
           baseline: learned
           module: handover
@@ -147,31 +87,12 @@ groups:
                 uid: prometheus
               expr: |-
                 (sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
-                / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) > 0.3
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50) > 0.3
                 or sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1d]))
-                / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) > 0.3
-                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[6h]))
-                / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[6h])) <= 0.3
-                and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
-                unless (sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
-                / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5)
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50)
-                unless (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
-                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h])) / 2
-                >= 0.24 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1h]))
-                unless (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
-                < 0.15 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1h]))
-                unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d
-                unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover",cluster=""} offset 7d))
-                unless (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) / 2
-                >= 0.24 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m]))
-                unless (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
-                < 0.15 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m]))
-                unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d
-                unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover",cluster=""} offset 7d))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50) > 0.3)
+                unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="handover"} == 0
+                or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="handover"}) > 0.255
+                and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}[1h])
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -237,75 +158,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: |-
-                sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[2h]))
-                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[2h]))) / 2, 0.33)
-                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h])) - 3
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h])) >= 20
-                and max_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m]))[2h:10m])
-                < 5 * min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m]))[2h:10m])
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
-                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
-                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]))) / 2, 0.33)
-                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h])) - 3
-                and last_over_time((sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
-                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
-                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]))) / 2, 0.33)
-                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h])) - 3)[10m:10m] offset 100m)
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
-                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h]))) / 2, 0.33)
-                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h])) - 3
-                and last_over_time((sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
-                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h]))) / 2, 0.33)
-                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h])) - 3)[10m:10m] offset 100m)
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
-                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m]))) / 2, 0.33)
-                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])) - 3
-                and last_over_time((sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
-                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m]))) / 2, 0.33)
-                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])) - 3)[10m:10m] offset 100m)
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
-                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]))) / 2, 0.33)
-                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])) - 3
-                and last_over_time((sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
-                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]))) / 2, 0.33)
-                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])) - 3)[10m:10m] offset 100m)
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
-                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]))) / 2, 0.33)
-                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])) - 3
-                and last_over_time((sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
-                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]))) / 2, 0.33)
-                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])) - 3)[10m:10m] offset 100m)
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
-                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]))) / 2, 0.33)
-                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h])) - 3
-                and last_over_time((sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
-                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]))) / 2, 0.33)
-                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h])) - 3)[10m:10m] offset 100m)
+              expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"}) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -343,16 +196,16 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 1m
+        for: 0s
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-handover
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: Users ask for a human agent far less often than usual. The handover feature may be broken.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: Users have almost stopped asking for a human agent. The handover feature may be broken.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: only {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} recent chats had a handover, far fewer than usual.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: handovers have almost stopped.'
         labels:
           baseline: learned
           module: handover
@@ -441,8 +294,8 @@ groups:
               expr: |-
                 max by (cluster, namespace, job, bot, channel) (bot_handover_oldest_recent_wait_seconds) > 600
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[30m])) >= 5
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m])) == 0
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[6h])) > 0
+                unless on (cluster, namespace, job, bot, channel) increase(bot_handover_wait_seconds_count[30m]) > 0
+                and on (cluster, namespace, job, bot, channel) increase(bot_handover_wait_seconds_count[6h]) > 0
                 and min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 1350m) >= 5
                 unless min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 9990m) == 0
               instant: true
@@ -512,14 +365,10 @@ groups:
                 uid: prometheus
               expr: |-
                 sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d]))) > 0.5
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]) + increase(bot_handover_unanswered_total[1d])) >= 50) > 0.5
                 unless sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[6h]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]))) <= 0.5
-                and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d))
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d])) >= 50
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[6h]) + increase(bot_handover_unanswered_total[6h])) <= 0.5
+                and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d)) > 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -595,6 +444,8 @@ groups:
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[10m])) >= 3
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[10m])) == 0
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
+                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count[10m]))
+                > 0.5 * sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[10m]))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -665,6 +516,8 @@ groups:
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[45m])) >= 3
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[45m])) == 0
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
+                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count[45m]))
+                > 0.5 * sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[45m]))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -735,6 +588,8 @@ groups:
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 1
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) == 0
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[7d])) > 0
+                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count[1d]))
+                > 0.5 * sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[1d]))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -867,67 +722,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: |-
-                sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[20m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[20m])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[20m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[20m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="fallback"}[20m]))
-                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="fallback"}[20m])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[1h])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="fallback"}[1h]))
-                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1h])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[3h])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="fallback"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[3h])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[8h:10m])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="fallback"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[3h])) ^ 2)) > 0.5
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[1d:30m])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m])) ^ 2)) > 0.5
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[3d:1h])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m])) ^ 2)) > 0.5
-                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="fallback"} offset 3d
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[7d:2h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[7d:2h])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[7d:2h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="fallback"}[7d:2h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h])) ^ 2)) > 0.5
-                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="fallback"} offset 3d
+              expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="fallback"}) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -965,7 +760,7 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 1m
+        for: 0s
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
@@ -974,7 +769,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate is higher than usual.'
         labels:
           baseline: learned
           module: chats
@@ -995,10 +790,10 @@ groups:
                 uid: prometheus
               expr: |-
                 sum by (cluster, namespace, job, bot, channel) (increase(bot_fallbacks_total[1h]))
-                / sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) > 0.2
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100
-                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1h]))
-                < 0.12 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100) > 0.2
+                unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="fallback"} == 0
+                or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="fallback"}) > 0.17
+                and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}[1h])
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1064,67 +859,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: |-
-                sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[20m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[20m])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[20m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[20m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[20m]))
-                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[20m])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[1h])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[1h]))
-                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1h])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[3h])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="abandonment"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[8h:10m])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="abandonment"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h])) ^ 2)) > 0.5
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[1d:30m])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m])) ^ 2)) > 0.5
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[3d:1h])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m])) ^ 2)) > 0.5
-                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="abandonment"} offset 3d
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[7d:2h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[7d:2h])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[7d:2h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[7d:2h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h])) ^ 2)) > 0.5
-                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="abandonment"} offset 3d
+              expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="abandonment"}) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1162,7 +897,7 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 1m
+        for: 0s
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
@@ -1171,7 +906,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate is higher than usual.'
         labels:
           baseline: learned
           module: chats
@@ -1192,11 +927,10 @@ groups:
                 uid: prometheus
               expr: |-
                 sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h]))
-                / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) > 0.3
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[90m]))
-                / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[90m])) > 0.3
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[90m])) >= 15
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) >= 60
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) >= 60) > 0.3
+                unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="abandonment"} == 0
+                or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="abandonment"}) > 0.255
+                and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}[1h])
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1267,67 +1001,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: |-
-                sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[20m]))
-                / (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[20m])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[20m]))
-                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[20m])))
-                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[20m]))
-                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[20m])) ^ 2)) > 1.3
-                or sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h]))
-                / (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[1h])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h]))
-                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1h])))
-                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h]))
-                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h])) ^ 2)) > 1.3
-                or sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
-                / (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[3h])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
-                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h])))
-                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h])) ^ 2)) > 1.3
-                or sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
-                / (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[8h:10m])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
-                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m])))
-                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m])) ^ 2)) > 1.3
-                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
-                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h])))
-                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h])) ^ 2)) > 0.5
-                or sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]))
-                / (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[1d:30m])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]))
-                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m])))
-                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m])) ^ 2)) > 1.3
-                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
-                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m])))
-                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m])) ^ 2)) > 0.5
-                or sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]))
-                / (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[3d:1h])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]))
-                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h])))
-                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.4 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.75 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h])) ^ 2)) > 1.3
-                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]))
-                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m])))
-                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m])) ^ 2)) > 0.5
-                and on (cluster, namespace, job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
-                or sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h]))
-                / (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[7d:2h])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h]))
-                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[7d:2h])))
-                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h]))
-                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.75 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h])) ^ 2)) > 1.3
-                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]))
-                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h])))
-                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.4 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.75 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h])) ^ 2)) > 0.5
-                and on (cluster, namespace, job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
+              expr: max by (cluster, namespace, job, bot, channel, segment, outcome) (bot_baseline_deviation{kpi="segment_outcome"}) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1365,7 +1039,7 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 1m
+        for: 0s
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
@@ -1374,7 +1048,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
           description: One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the {{ if eq .Labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
+          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the {{ if eq .Labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate is higher than usual.'
         labels:
           baseline: learned
           module: segments
@@ -1398,67 +1072,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: |-
-                sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[20m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[20m])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[20m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[20m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[20m]))
-                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[20m])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[1h])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1h]))
-                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[3h])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[8h:10m])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h])) ^ 2)) > 0.5
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[1d:30m])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m])) ^ 2)) > 0.5
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[3d:1h])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m])) ^ 2)) > 0.5
-                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[7d:2h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[7d:2h])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[7d:2h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[7d:2h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h])) ^ 2)) > 0.5
-                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
+              expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="negative_feedback"}) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1496,7 +1110,7 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 1m
+        for: 0s
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
@@ -1505,7 +1119,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: A high percentage of the feedback ratings for the bot's responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate is higher than usual.'
         labels:
           baseline: learned
           module: feedback
@@ -1526,13 +1140,10 @@ groups:
                 uid: prometheus
               expr: |-
                 sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[1d]))
-                / sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) > 0.4
-                unless sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[6h]))
-                / sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[6h])) <= 0.4
-                and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_feedback_ratings{rating=~"positive|negative"}[1h] offset 1d))
-                and sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100
-                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
-                < 0.24 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[1d:30m]))
+                / (sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100) > 0.4
+                unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="negative_feedback"} == 0
+                or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="negative_feedback"}) > 0.34
+                and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}[1h])
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1604,12 +1215,11 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50) < 3.5
-                and (sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_csat_score_count[1h] offset 7d))
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 1)
-                + 3 / sqrt(sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h]))) < 3.5)
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d]) + (delta(bot_csat_points[7d]) - delta(bot_csat_score_sum[7d])))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50)
+                < (3.6 * group by (cluster, namespace, job, bot, channel) (last_over_time(ALERTS{alertname="BotCSATLow",alertstate="firing"}[1h]))
+                or 3.5 * group by (cluster, namespace, job, bot, channel) (bot_csat_points)
+                unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="csat"} == 0)
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1674,67 +1284,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: |-
-                sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[20m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[20m])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[20m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[20m])))
-                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="csat"}[20m]))
-                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="csat"}[20m])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[1h])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1h])))
-                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="csat"}[1h]))
-                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="csat"}[1h])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[3h])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3h])))
-                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="csat"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[3h])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[8h:10m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[8h:10m])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[8h:10m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[8h:10m])))
-                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="csat"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[8h:10m])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3h])))
-                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="csat"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[3h])) ^ 2)) > 0.5
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1d:30m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[1d:30m])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[1d:30m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1d:30m])))
-                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="csat"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[8h:10m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[8h:10m])))
-                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="csat"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[8h:10m])) ^ 2)) > 0.5
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3d:1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[3d:1h])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3d:1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3d:1h])))
-                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="csat"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[1d:30m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1d:30m])))
-                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="csat"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m])) ^ 2)) > 0.5
-                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="csat"} offset 3d
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[7d:2h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[7d:2h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[7d:2h])))
-                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="csat"}[7d:2h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="csat"}[7d:2h])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3d:1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3d:1h])))
-                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="csat"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h])) ^ 2)) > 0.5
-                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="csat"} offset 3d
+              expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="csat"}) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1772,7 +1322,7 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 1m
+        for: 0s
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
@@ -1781,79 +1331,9 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: The average rating in customer satisfaction (CSAT) surveys is lower than usual.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating is {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }}, which is unusually low.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating is lower than usual.'
         labels:
           baseline: learned
-          module: satisfaction
-          severity: warning
-        isPaused: false
-      - uid: bot-csat-dropped
-        title: BotCSATDropped
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d:1h] offset 7d))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 7d)) >= 200)
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 200) > 0.4
-                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h]))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1h
-        keepFiringFor: 10m
-        missing_series_evals_to_resolve: 10
-        annotations:
-          __dashboardUid__: bot-satisfaction
-          __panelId__: "14"
-          dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 7 days, the average customer satisfaction (CSAT) rating of bot {{ .Labels.bot }} on {{ .Labels.channel }} was {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} points lower than in the previous 7 days. Ratings range from 1 to 5.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating fell by {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} points (threshold 0.4).'
-        labels:
           module: satisfaction
           severity: warning
         isPaused: false
@@ -1947,17 +1427,11 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 500
-                and max_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[6h:30m]))[6h:1h]) > 1500
-                or min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 500
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 1500)
-                unless (min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 20070m) < 250
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h] offset 8m)) < 500)
+                sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="sudden"}) > 500
+                and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 480
                 unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[8m])) > 0
-                unless sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
-                > sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"} offset 6m)
                 and on (cluster, namespace, job) bot_exporter_ready == 1
-                and on (cluster, namespace, job) bot_exporter_ready offset 6m == 1
+                and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1h] offset 8m) == 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2004,7 +1478,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 8 minutes, although it usually gets at least {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at this time.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 8 minutes or more, although it usually gets at least {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at such a time.'
         labels:
           module: traffic
           severity: critical
@@ -2024,17 +1498,11 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 50
-                and max_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[6h:30m]))[6h:1h]) > 150
-                or min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 50
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 150)
-                unless (min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 20070m) < 25
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h] offset 50m)) < 50)
+                sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="sudden"}) > 50
+                and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 3000
                 unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[50m])) > 0
-                unless sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
-                > sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"} offset 48m)
                 and on (cluster, namespace, job) bot_exporter_ready == 1
-                and on (cluster, namespace, job) bot_exporter_ready offset 48m == 1
+                and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1h] offset 50m) == 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2081,7 +1549,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 50 minutes, although it usually gets at least {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at this time.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 50 minutes or more, although it usually gets at least {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at such a time.'
         labels:
           module: traffic
           severity: critical
@@ -2101,14 +1569,11 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 15
-                or min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 15
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 15)
+                sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="any"}) > 15
+                and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 10800
                 unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[3h])) > 0
-                unless sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
-                > sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"} offset 178m)
                 and on (cluster, namespace, job) bot_exporter_ready == 1
-                and on (cluster, namespace, job) bot_exporter_ready offset 178m == 1
+                and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1h] offset 3h) == 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2155,7 +1620,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 3 hours, although it usually gets at least {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at this time.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 3 hours or more, although it usually gets at least {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at such a time.'
         labels:
           module: traffic
           severity: warning
@@ -2177,11 +1642,7 @@ groups:
               expr: |-
                 count_over_time((sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d] offset 7d)) > 4
                 unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) > 0)[5d:1d]) >= 3
-                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[3d])) > 0
-                unless sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
-                > sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"} offset 4318m)
-                and on (cluster, namespace, job) bot_exporter_ready == 1
-                and on (cluster, namespace, job) bot_exporter_ready offset 4318m == 1
+                and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 259200
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2228,7 +1689,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 3 days, although it got messages on {{ with .Values.B }}{{ .Value }}{{ end }} of the same weekdays a week earlier.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 3 days or more, although it got messages on {{ with .Values.B }}{{ .Value }}{{ end }} of the same weekdays a week earlier.'
         labels:
           module: traffic
           severity: warning
@@ -2252,67 +1713,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: |-
-                sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[20m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[20m])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[20m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[20m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="llm_errors"}[20m]))
-                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[20m])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[1h])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1h]))
-                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1h])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[3h])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="llm_errors"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[8h:10m])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[8h:10m])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="llm_errors"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h])) ^ 2)) > 0.5
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[1d:30m])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[8h:10m])) ^ 2)) > 0.5
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[3d:1h])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m])) ^ 2)) > 0.5
-                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="llm_errors"} offset 3d
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[7d:2h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[7d:2h])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[7d:2h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="llm_errors"}[7d:2h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[7d:2h])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]))
-                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h])) ^ 2)) > 0.5
-                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="llm_errors"} offset 3d
+              expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_errors"}) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2350,7 +1751,7 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 1m
+        for: 0s
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
@@ -2359,7 +1760,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: A high percentage of the bot's LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate is higher than usual.'
         labels:
           baseline: learned
           module: llm
@@ -2379,18 +1780,13 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
-                / sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) > 0.1
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 50
+                (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 50) > 0.1
                 or sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h]))
-                / sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[6h])) > 0.1
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[90m]))
-                / sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[90m])) > 0.1
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[90m])) >= 12.5
-                unless (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
-                / sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) <= 0.1
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 12.5)
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50) > 0.1)
+                unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="llm_errors"} == 0
+                or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="llm_errors"}) > 0.085
+                and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2459,12 +1855,10 @@ groups:
               expr: |-
                 sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[1d]))
                 > 2 * sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[1d] offset 7d)) + 5
-                and sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[1d]))
-                > 2 * (sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[7d:1h] offset 1d))
-                / on (bot, channel, cluster, job, namespace) group_left () ((sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[7d:1h] offset 1d))
-                / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) < 7
-                or 0 * sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[1d])) + 7) > 0)) + 5
-                and on (cluster, namespace, job, bot, channel) sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[1d])) >= 100
+                > 2 * sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[7d:1h] offset 1d))
+                * ignoring (currency) group_left () clamp_min((sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) + 1)
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[7d:1h] offset 1d)) + 7), 0.1429) + 5
+                and ignoring (currency) sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[1d])) >= 100
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2534,67 +1928,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: |-
-                sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[20m]))
-                / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[20m])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[20m]))
-                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[20m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (1.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[20m]))
-                + sum by (cluster, namespace, job, bot, channel, tool) (1.2 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[20m])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1h]))
-                / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[1h])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1h]))
-                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (1.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1h]))
-                + sum by (cluster, namespace, job, bot, channel, tool) (1.2 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1h])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3h]))
-                / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[3h])) > 0)
-                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3h]))
-                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_variance_total{kpi="tool_errors"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h])) ^ 2)) > 1
-                or sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m]))
-                / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[8h:10m])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m]))
-                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (0.9 * increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[8h:10m])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3h]))
-                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_variance_total{kpi="tool_errors"}[3h]))
-                + sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h])) ^ 2)) > 0.5
-                or sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]))
-                / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[1d:30m])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]))
-                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (0.7 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel, tool) (0.9 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m]))
-                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (0.9 * increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m]))
-                + sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[8h:10m])) ^ 2)) > 0.5
-                or sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]))
-                / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[3d:1h])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]))
-                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (0.4 * increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel, tool) (0.75 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]))
-                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (0.7 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m]))
-                + sum by (cluster, namespace, job, bot, channel, tool) (0.9 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m])) ^ 2)) > 0.5
-                and on (cluster, namespace, job, bot, channel, tool) bot_baseline_observations_total{kpi="tool_errors"} offset 3d
-                or sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[7d:2h]))
-                / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[7d:2h])) > 0 < 2000)
-                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[7d:2h]))
-                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (0.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[7d:2h]))
-                + sum by (cluster, namespace, job, bot, channel, tool) (0.75 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h])) ^ 2)) > 1
-                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]))
-                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (0.4 * increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]))
-                + sum by (cluster, namespace, job, bot, channel, tool) (0.75 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h])) ^ 2)) > 0.5
-                and on (cluster, namespace, job, bot, channel, tool) bot_baseline_observations_total{kpi="tool_errors"} offset 3d
+              expr: max by (cluster, namespace, job, bot, channel, tool) (bot_baseline_deviation{kpi="tool_errors"}) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2632,7 +1966,7 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 1m
+        for: 0s
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
@@ -2641,7 +1975,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-          summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
+          summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate is higher than usual.'
         labels:
           baseline: learned
           module: llm
@@ -2662,8 +1996,10 @@ groups:
                 uid: prometheus
               expr: |-
                 sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1h]))
-                / sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) > 0.2
-                and sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) >= 40
+                / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) >= 40) > 0.2
+                unless on (cluster, namespace, job, bot, channel, tool) bot_threshold_applies{kpi="tool_errors"} == 0
+                or max by (cluster, namespace, job, bot, channel, tool) (bot_recent_rate{kpi="tool_errors"}) > 0.17
+                and on (cluster, namespace, job, bot, channel, tool) last_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2736,14 +2072,12 @@ groups:
                 uid: prometheus
               expr: |-
                 sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
-                / sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[1h]))
-                > 2 * (sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h))
-                or 0 * sum by (cluster, namespace, job, bot, channel) (bot_guardrail_checks_total))
-                / sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) + 0.05
-                unless 12 * sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[10m]))
-                < sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[1h])) >= 100
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) >= 100
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[1h])) >= 100)
+                > 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h)
+                or 0 * bot_guardrail_checks_total{result="blocked"})
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) >= 100) + 0.05
+                unless sum by (cluster, namespace, job, bot, channel) (2 * rate(bot_guardrail_checks_total{result="blocked"}[10m])
+                - rate(bot_guardrail_checks_total{result="blocked"}[1h])) < 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2796,8 +2130,8 @@ groups:
           severity: warning
           window: last week
         isPaused: false
-      - uid: bot-evaluation-score-dropped
-        title: BotEvaluationScoreDropped
+      - uid: bot-evaluation-score-dropped-learned
+        title: BotEvaluationScoreDropped learned
         condition: C
         data:
           - refId: A
@@ -2809,22 +2143,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: |-
-                sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
-                / sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
-                and (abs(sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
-                / sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
-                - sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 1d))
-                / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 1d)) >= 50))
-                > sqrt(0.01 + 3.5 / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d])) >= 50))
-                or sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
-                / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
-                - sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[4d:1h]))
-                / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[4d:1h])) >= 50) > 0.1
-                and sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
-                / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
-                - sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d:1h]))
-                / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d:1h])) >= 50) > 0.1)
+              expr: max by (cluster, namespace, job, bot, channel, evaluator) (bot_baseline_deviation{kpi="evaluation_score"}) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2862,17 +2181,18 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 1h
+        for: 0s
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-quality
           __panelId__: "17"
           dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: The alert compares the last day with an earlier period of 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ .Labels.bot }} on {{ .Labels.channel }} changed, or the evaluator now scores them differently.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: An evaluator (a person or program that scores the bot's responses) gives clearly different scores than before. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses changed, or the evaluator now scores them differently.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average score from evaluator {{ .Labels.evaluator }} changed by more than 0.1, to {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }}.'
+          summary: 'Evaluator {{ .Labels.evaluator }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average score is higher or lower than usual.'
         labels:
+          baseline: learned
           module: quality
           severity: warning
         isPaused: false
@@ -3029,10 +2349,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
+                (sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
                 / (sum by (cluster, namespace, job, kind) (increase(bot_events_total[30m]))
-                + sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))) > 0.1
-                and sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])) >= 10
+                + sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])))
+                and sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])) >= 10) > 0.1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -4735,11 +4055,15 @@ deleteRules:
   - orgId: 1
     uid: bot-chats-abandoned-6h
   - orgId: 1
+    uid: bot-csat-dropped
+  - orgId: 1
     uid: bot-csat-dropped-1d-usual
   - orgId: 1
     uid: bot-csat-dropped-30m-usual
   - orgId: 1
     uid: bot-csat-dropped-3h-usual
+  - orgId: 1
+    uid: bot-evaluation-score-dropped
   - orgId: 1
     uid: bot-events-rejected-high-1h
   - orgId: 1

@@ -7,251 +7,37 @@ metadata:
     app.kubernetes.io/name: bot-exporter
 spec:
   groups:
-    - name: bot-handover.alerts.handover
+    - name: bot-handover.alerts
       interval: 1m
       rules:
-        # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-        - record: window:bot_baseline:observations
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="handover"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="handover"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="handover"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="handover"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="handover"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="handover"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: handover
-        # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-        - record: window:bot_baseline:observed
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="handover"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="handover"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="handover"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: handover
-        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
-        - record: window:bot_baseline:expected
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: handover
-        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
-        - record: window:bot_baseline:variance
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="handover"}[20m])), "window", "20m", "", "")
-              or label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="handover"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="handover"}[3h])), "window", "3h", "", "")
-              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="handover"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(0.7 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="handover"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(0.4 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="handover"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(0.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="handover"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: handover
-        # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-        - record: window:bot_baseline:tolerance
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="handover"}[20m])), "window", "20m", "", "")
-              or label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="handover"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: handover
-        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
-        - record: window:bot_baseline:deviation
-          expr: |-
-            (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
-            / (
-              3 + sqrt(
-                4 ^ 2 * window:bot_baseline:variance{kpi="handover"}
-                + window:bot_baseline:tolerance{kpi="handover"} ^ 2
-              )
-            )
-            unless (
-              window:bot_baseline:observations{kpi="handover",window=~"3d|7d"}
-              unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
-              unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover",cluster=""} offset 3d
-            )
-          labels:
-            kpi: handover
-        # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: window:bot_alert:fired_ratio
-          expr: |-
-            max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
-              label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
-            )
-          labels:
-            alertname: BotHandoverRateHigh
-            kpi: handover
-        # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
-        - record: kpi:bot_incident:size
-          expr: |-
-            max by (cluster, namespace, job, bot, channel) (
-              (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
-              / window:bot_baseline:observations{kpi="handover"}
-              and topk by (cluster, namespace, job, bot, channel) (1, window:bot_baseline:deviation{kpi="handover"} > 0.5)
-              and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
-            )
-          labels:
-            kpi: handover
-        # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
-        # The last line supplies the 0.
-        - record: kpi:bot_incident:ongoing
-          expr: |-
-            max by (cluster, namespace, job, bot, channel) (
-              ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
-              and on (cluster, namespace, job, bot, channel) (
-                window:bot_baseline:observations{kpi="handover"} > 0
-                and on (cluster, namespace, job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
-              )
-              unless on (cluster, namespace, job, bot, channel) (
-                window:bot_baseline:deviation{kpi="handover"} < 0.5
-                and (
-                  window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"}
-                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="handover"}))
-                )
-                / window:bot_baseline:observations{kpi="handover"}
-                < on (cluster, namespace, job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
-                and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"} > 0.9
-              )
-              or 0 * ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
-            )
-          labels:
-            alertname: BotHandoverRateHigh
-            kpi: handover
-        # The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.
-        - record: window:bot_baseline:explained_by_llm
-          expr: |-
-            (1 - 1 / (window:bot_baseline:deviation{kpi="handover"} > 1))
-            * (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
-            / window:bot_baseline:observations{kpi="handover"}
-            < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
-          labels:
-            kpi: handover
-        # Fires if the chat handover rate is worse than usual, unless LLM errors explain it.
+        # Fires if the chat handover rate is higher than usual, unless LLM errors explain it.
+        # The gauge reaches 1 when neither chance nor an ordinary bad day explains that, and stays there until a recovery.
         - alert: BotHandoverRateHigh
-          expr: |-
-            group by (cluster, namespace, job, bot, channel) (
-              window:bot_baseline:deviation{kpi="handover"} > 1
-              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"}
-              unless window:bot_baseline:explained_by_llm{kpi="handover"}
-              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"}
-              or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverRateHigh"}[1d]) == 1
-            )
-          for: 1m
+          expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="up"}) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
             module: handover
             severity: warning
           annotations:
-            dashboard_url: |-
-              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="handover"}
-              and (window:bot_baseline:deviation{%[1]s,kpi="handover"} > 1
-              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="handover"} > 0.5)))
-              or on () window:bot_baseline:observations{%[1]s,kpi="handover",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing={{ $window }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: |-
-              Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[3h])))
-              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[3h] offset 1d)))
-              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[3h])))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $subject := printf `namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"` $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800` $subject | query }}{{ . | first | value | printf "%.0f" }}000{{ else }}now-1d{{ end }}&to=now
+            description: 'Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotHandoverRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-            summary: |-
-              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="handover"}
-              and (window:bot_baseline:deviation{%[1]s,kpi="handover"} > 1
-              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="handover"} > 0.5)))
-              or on () window:bot_baseline:observations{%[1]s,kpi="handover",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="handover"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="handover"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-        # The chat handover rate, if it is above 30% in a window that has enough chats.
-        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
-        - record: kpi:bot_rate:high
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1h])))
-            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) > 0.3
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) >= 50
-            or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1d])))
-            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) > 0.3
-            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[6h])))
-            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[6h]))) <= 0.3
-            and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
-            unless (
-              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1h])))
-              / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) <= 0.3
-              and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) >= 12.5
-            )
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) >= 50
-          labels:
-            kpi: handover
-        # The same rate, unless the bot reaches 24% on ordinary days.
-        # In its first week, a bot needs a usual rate of at least half the threshold for that exception.
-        - record: kpi:bot_rate:above_default_threshold
-          expr: |-
-            kpi:bot_rate:high{kpi="handover"}
-            unless on (cluster, namespace, job, bot, channel) (
-              window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
-              + window:bot_baseline:tolerance{kpi="handover",window=~"1h|1d"} / 2
-              >= 0.24 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
-              unless (
-                window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
-                < 0.15 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
-                unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d
-                unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover",cluster=""} offset 7d
-              )
-            )
-          labels:
-            kpi: handover
-        # The highest plausible rate in each window since the fixed threshold began to fire.
-        - record: window:bot_rate:upper_bound
-          expr: |-
-            (
-              window:bot_baseline:observed{kpi="handover"}
-              + 4 * sqrt(window:bot_baseline:observed{kpi="handover"} + 4)
-            )
-            / window:bot_baseline:observations{kpi="handover"}
-            and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
-          labels:
-            kpi: handover
-        # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot reaches 24% on ordinary days, and keeps firing until it is certainly below 22.5% or has stayed below the threshold for 7d.
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} chats had a handover since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the chat handover rate is higher than usual{{ end }}.'
+        # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, and keeps firing until it is below 25.5%.
+        # The threshold does not apply to an incident that the rule above reports, or to a bot that is new or usually near it.
+        # A quiet night leaves the recent rate unchanged.
         - alert: BotHandoverRateHigh
           expr: |-
-            group by (cluster, namespace, job, bot, channel) (
-              kpi:bot_rate:above_default_threshold{kpi="handover"}
-              unless on (cluster, namespace, job, bot, channel) present_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}[1d])
-              unless on (cluster, namespace, job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1h"}[1h]) > 0.15
-              or ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
-              and on (cluster, namespace, job, bot, channel) window:bot_baseline:observations{kpi="handover"} > 0
-              unless on (cluster, namespace, job, bot, channel) window:bot_rate:upper_bound{kpi="handover"} < 0.225
-              and on (cluster, namespace, job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="handover"}[7d:10m])
+            (
+              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1h])))
+              / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) >= 50) > 0.3
+              or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1d])))
+              / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) >= 50) > 0.3
             )
+            unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="handover"} == 0
+            or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="handover"}) > 0.255
+            and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}[1h])
           for: 10m
           keep_firing_for: 10m
           labels:
@@ -259,114 +45,24 @@ spec:
             module: handover
             severity: warning
           annotations:
-            dashboard_url: |-
-              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total{%[1]s}[1h])))
-              / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total{%[1]s}[1h]))) > 0.3
-              and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total{%[1]s}[1h]))) >= 50` $bot) }}{{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=1h{{ else }}{{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=1d{{ end }}&to=now
-            description: |-
-              Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[1h])))
-              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[1h] offset 1d)))
-              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[1h])))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-1d&var-smoothing=1h&to=now
+            description: 'Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotHandoverRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate rose above 30%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_started_total{%[1]s}[1h]))) > 0` $bot) }} In the last hour, {{ with query (printf `sum(max without (instance, pod) (increase(bot_handover_chats_total{%[1]s}[1h])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_started_total{%[1]s}[1d]))) > 0` $bot) }} In the last day, {{ with query (printf `sum(max without (instance, pod) (increase(bot_handover_chats_total{%[1]s}[1d])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}'
-        # The windows that have less than 33% of the usual handovers, minus 3 for chance.
-        # That share is lower for a bot whose rate varies much from day to day.
-        - record: window:bot_baseline:far_below_usual
-          expr: |-
-            window:bot_baseline:observed{kpi="handover"}
-            < clamp_max(
-              window:bot_baseline:expected{kpi="handover"}
-              / (window:bot_baseline:expected{kpi="handover"} + window:bot_baseline:tolerance{kpi="handover"}) / 2, 0.33
-            )
-            * window:bot_baseline:expected{kpi="handover"} - 3
-          labels:
-            kpi: handover
-        # The same test for the last 2 hours, if handovers are usually frequent throughout them.
-        # It counts as the next longer window.
-        - record: kpi:bot_baseline:sudden_fall
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="handover"}[2h])))
-            < clamp_max(
-              sum by (cluster, namespace, job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[2h])))
-              / (
-                sum by (cluster, namespace, job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[2h])))
-                + sum by (cluster, namespace, job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="handover"}[2h])))
-              ) / 2, 0.33
-            )
-            * sum by (cluster, namespace, job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))) - 3
-            and sum by (cluster, namespace, job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))) >= 20
-            and max_over_time(sum by (cluster, namespace, job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[20m])))[2h:10m])
-            < 5 * min_over_time(sum by (cluster, namespace, job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[20m])))[2h:10m])
-          labels:
-            kpi: handover
-            window: 3h
-        # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: window:bot_alert:fired_ratio
-          expr: |-
-            max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
-              label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
-            )
-          labels:
-            alertname: BotHandoverFell
-            kpi: handover
-        # 1 while the alert has to continue, and 0 if hardly any handovers are expected or after a recovery.
-        # A recovery is a window since the alert began that has clearly more than half of the usual handovers.
-        - record: kpi:bot_incident:ongoing
-          expr: |-
-            max by (cluster, namespace, job, bot, channel) (
-              ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"}
-              and on (cluster, namespace, job, bot, channel) window:bot_baseline:expected{kpi="handover"} > 10
-              unless on (cluster, namespace, job, bot, channel) (
-                window:bot_baseline:observed{kpi="handover"} > window:bot_baseline:expected{kpi="handover"} / 2 + 3
-                and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"} > 0.9
-              )
-              or 0 * ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"}
-            )
-          labels:
-            alertname: BotHandoverFell
-            kpi: handover
-        # Fires if the chat handover rate is clearly below 33% of its usual value for longer than a change of the clocks can explain, and keeps firing until it is above half of that value.
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 30%).'
+        # Fires if handovers have almost stopped, unless LLM errors explain it.
+        # The gauge reaches 1 when the rate is clearly below a tenth of its usual value, and stays there until handovers return.
         - alert: BotHandoverFell
-          expr: |-
-            group by (cluster, namespace, job, bot, channel) (
-              (
-                kpi:bot_baseline:sudden_fall{kpi="handover"}
-                or window:bot_baseline:far_below_usual{kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
-                and window:bot_baseline:far_below_usual{kpi="handover",window=~"1h|3h|8h|1d|3d|7d"} offset 100m
-              )
-              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"}
-              or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverFell"}[1d]) == 1
-            )
-          for: 1m
+          expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"}) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
             module: handover
             severity: warning
           annotations:
-            dashboard_url: |-
-              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="handover"}
-              and (window:bot_baseline:far_below_usual{%[1]s,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
-              or window:bot_baseline:observed{%[1]s,kpi="handover",window="1h"}
-              and on () kpi:bot_baseline:sudden_fall{%[1]s,kpi="handover"}))
-              or on () window:bot_baseline:observations{%[1]s,kpi="handover",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing={{ $window }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: 'Users ask for a human agent far less often than usual. The handover feature may be broken.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverFell{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $subject := printf `namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="down"` $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800` $subject | query }}{{ . | first | value | printf "%.0f" }}000{{ else }}now-1d{{ end }}&to=now
+            description: 'Users have almost stopped asking for a human agent. The handover feature may be broken.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotHandoverFell{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
-            summary: |-
-              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="handover"}
-              and (window:bot_baseline:far_below_usual{%[1]s,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
-              or window:bot_baseline:observed{%[1]s,kpi="handover",window="1h"}
-              and on () kpi:bot_baseline:sudden_fall{%[1]s,kpi="handover"}))
-              or on () window:bot_baseline:observations{%[1]s,kpi="handover",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="handover"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="handover"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-    - name: bot-handover.alerts
-      interval: 1m
-      rules:
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="down"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} chats had a handover since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}handovers have almost stopped{{ end }}.'
         # Fires if the p75 handover wait time in the last 1h is above 5m.
         - alert: BotHandoverWaitLong
           expr: |-
@@ -378,8 +74,8 @@ spec:
             module: handover
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=1h&to=now
-            description: 'Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ $value | humanizeDuration }} for about 25% of accepted handover requests.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverWaitLong{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-3h&var-smoothing=1h&to=now
+            description: 'Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ $value | humanizeDuration }} for about 25% of accepted handover requests.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotHandoverWaitLong{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p75 handover wait time was {{ $value | humanizeDuration }} in the last hour (threshold 5 minutes).'
         # Fires if a user has waited longer than 10m for a human agent.
@@ -387,8 +83,8 @@ spec:
           expr: |-
             max by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_handover_oldest_recent_wait_seconds)) > 600
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_requests_total{via="takeover"}[30m]))) >= 5
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[30m]))) == 0
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[6h]))) > 0
+            unless on (cluster, namespace, job, bot, channel) max without (instance, pod) (increase(bot_handover_wait_seconds_count[30m])) > 0
+            and on (cluster, namespace, job, bot, channel) max without (instance, pod) (increase(bot_handover_wait_seconds_count[6h])) > 0
             and min_over_time(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[30m])))[3h:30m] offset 1350m) >= 5
             unless min_over_time(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[30m])))[3h:30m] offset 9990m) == 0
           for: 2m
@@ -398,22 +94,26 @@ spec:
             severity: warning
             window: now
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'No human agent has accepted a handover request from bot {{ $labels.bot }} on {{ $labels.channel }} in the last 30 minutes, although human agents are usually on duty at this time.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverWaitLong{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-3h&to=now
+            description: 'No human agent has accepted a handover request from bot {{ $labels.bot }} on {{ $labels.channel }} in the last 30 minutes, although human agents are usually on duty at this time.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotHandoverWaitLong{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: a user has been waiting {{ $value | humanizeDuration }} for a human agent (threshold 10 minutes).'
         # Fires if the missed handover rate in the last 1d is above 50%.
         - alert: BotHandoverUnanswered
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_unanswered_total[1d])))
-            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[1d])))
-            + sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_unanswered_total[1d])))) > 0.5
+            / (
+              sum by (cluster, namespace, job, bot, channel) (
+                max without (instance, pod) (increase(bot_handover_wait_seconds_count[1d]))
+                + max without (instance, pod) (increase(bot_handover_unanswered_total[1d]))
+              ) >= 50
+            ) > 0.5
             unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_unanswered_total[6h])))
-            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[6h])))
-            + sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_unanswered_total[6h])))) <= 0.5
-            and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d))
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[1d])))
-            + sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_unanswered_total[1d]))) >= 50
+            / sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_handover_wait_seconds_count[6h]))
+              + max without (instance, pod) (increase(bot_handover_unanswered_total[6h]))
+            ) <= 0.5
+            and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d)) > 0
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -421,8 +121,8 @@ spec:
             severity: warning
             window: 1d
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=1d&to=now
-            description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverUnanswered{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-2d&var-smoothing=1d&to=now
+            description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotHandoverUnanswered{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverUnanswered.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the missed handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day (threshold 50%).'
     - name: bot-chats.alerts
@@ -435,14 +135,16 @@ spec:
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[10m]))) >= 3
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[10m]))) == 0
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) > 0
+            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[10m])))
+            > 0.5 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[10m])))
           keep_firing_for: 10m
           labels:
             module: chats
             severity: critical
             window: 10m
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=15m&to=now
-            description: 'In the last 10 minutes, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 20 user messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSilent{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-3h&var-smoothing=15m&to=now
+            description: 'In the last 10 minutes, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 20 user messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotSilent{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 10 minutes, although users sent {{ $value | printf "%.0f" }} messages.'
         # Fires if the bot has not responded for 45m.
@@ -452,14 +154,16 @@ spec:
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[45m]))) >= 3
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[45m]))) == 0
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) > 0
+            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[45m])))
+            > 0.5 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[45m])))
           keep_firing_for: 10m
           labels:
             module: chats
             severity: critical
             window: 45m
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=45m&to=now
-            description: 'In the last 45 minutes, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 15 user messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSilent{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-3h&var-smoothing=45m&to=now
+            description: 'In the last 45 minutes, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 15 user messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotSilent{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 45 minutes, although users sent {{ $value | printf "%.0f" }} messages.'
         # Fires if the bot has not responded for 1d.
@@ -469,14 +173,16 @@ spec:
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) >= 1
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) == 0
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[7d]))) > 0
+            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[1d])))
+            > 0.5 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[1d])))
           keep_firing_for: 10m
           labels:
             module: chats
             severity: warning
             window: 1d
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=1d&to=now
-            description: 'In the last day, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 5 user messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSilent{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-2d&var-smoothing=1d&to=now
+            description: 'In the last day, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 5 user messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotSilent{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 1 day, although users sent {{ $value | printf "%.0f" }} messages.'
         # Fires if the p90 response time in the last 10m is above 10s.
@@ -490,236 +196,34 @@ spec:
             module: chats
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=15m&to=now
-            description: 'Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ $value | humanizeDuration }} for about 10% of responses.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotAnswersSlow{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-3h&var-smoothing=15m&to=now
+            description: 'Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ $value | humanizeDuration }} for about 10% of responses.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotAnswersSlow{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 response time was {{ $value | humanizeDuration }} in the last 10 minutes (threshold 10 seconds).'
-    - name: bot-chats.alerts.fallback
-      interval: 1m
-      rules:
-        # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-        - record: window:bot_baseline:observations
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="fallback"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="fallback"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="fallback"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="fallback"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="fallback"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="fallback"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="fallback"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: fallback
-        # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-        - record: window:bot_baseline:observed
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="fallback"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="fallback"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="fallback"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="fallback"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: fallback
-        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
-        - record: window:bot_baseline:expected
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="fallback"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="fallback"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="fallback"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="fallback"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="fallback"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="fallback"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="fallback"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: fallback
-        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
-        - record: window:bot_baseline:variance
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="fallback"}[20m])), "window", "20m", "", "")
-              or label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="fallback"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="fallback"}[3h])), "window", "3h", "", "")
-              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(0.7 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(0.4 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(0.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="fallback"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: fallback
-        # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-        - record: window:bot_baseline:tolerance
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="fallback"}[20m])), "window", "20m", "", "")
-              or label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="fallback"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="fallback"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: fallback
-        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
-        - record: window:bot_baseline:deviation
-          expr: |-
-            (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
-            / (
-              3 + sqrt(
-                4 ^ 2 * window:bot_baseline:variance{kpi="fallback"}
-                + window:bot_baseline:tolerance{kpi="fallback"} ^ 2
-              )
-            )
-            unless (
-              window:bot_baseline:observations{kpi="fallback",window=~"3d|7d"}
-              unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="fallback"} offset 3d
-              unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="fallback",cluster=""} offset 3d
-            )
-          labels:
-            kpi: fallback
-        # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: window:bot_alert:fired_ratio
-          expr: |-
-            max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
-              label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
-            )
-          labels:
-            alertname: BotFallbackRateHigh
-            kpi: fallback
-        # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
-        - record: kpi:bot_incident:size
-          expr: |-
-            max by (cluster, namespace, job, bot, channel) (
-              (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
-              / window:bot_baseline:observations{kpi="fallback"}
-              and topk by (cluster, namespace, job, bot, channel) (1, window:bot_baseline:deviation{kpi="fallback"} > 0.5)
-              and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
-            )
-          labels:
-            kpi: fallback
-        # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
-        # The last line supplies the 0.
-        - record: kpi:bot_incident:ongoing
-          expr: |-
-            max by (cluster, namespace, job, bot, channel) (
-              ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
-              and on (cluster, namespace, job, bot, channel) (
-                window:bot_baseline:observations{kpi="fallback"} > 0
-                and on (cluster, namespace, job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
-              )
-              unless on (cluster, namespace, job, bot, channel) (
-                window:bot_baseline:deviation{kpi="fallback"} < 0.5
-                and (
-                  window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"}
-                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="fallback"}))
-                )
-                / window:bot_baseline:observations{kpi="fallback"}
-                < on (cluster, namespace, job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
-                and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"} > 0.9
-              )
-              or 0 * ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
-            )
-          labels:
-            alertname: BotFallbackRateHigh
-            kpi: fallback
-        # The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.
-        - record: window:bot_baseline:explained_by_llm
-          expr: |-
-            (1 - 1 / (window:bot_baseline:deviation{kpi="fallback"} > 1))
-            * (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
-            / window:bot_baseline:observations{kpi="fallback"}
-            < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
-          labels:
-            kpi: fallback
-        # Fires if the fallback rate is worse than usual, unless LLM errors explain it.
+        # Fires if the fallback rate is higher than usual, unless LLM errors explain it.
+        # The gauge reaches 1 when neither chance nor an ordinary bad day explains that, and stays there until a recovery.
         - alert: BotFallbackRateHigh
-          expr: |-
-            group by (cluster, namespace, job, bot, channel) (
-              window:bot_baseline:deviation{kpi="fallback"} > 1
-              unless on (cluster, namespace, job, bot, channel, window) (
-                window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"}
-                unless on (cluster, namespace, job, bot, channel) window:bot_baseline:expected{kpi="fallback",window="1d"}
-                + window:bot_baseline:tolerance{kpi="fallback",window="1d"} / 2
-                >= 0.16 * window:bot_baseline:observations{kpi="fallback",window="1d"}
-              )
-              unless window:bot_baseline:explained_by_llm{kpi="fallback"}
-              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"}
-              or last_over_time(kpi:bot_incident:ongoing{kpi="fallback",alertname="BotFallbackRateHigh"}[1d]) == 1
-            )
-          for: 1m
+          expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="fallback"}) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
             module: chats
             severity: warning
           annotations:
-            dashboard_url: |-
-              http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="fallback"}
-              and (window:bot_baseline:deviation{%[1]s,kpi="fallback"} > 1
-              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="fallback"} > 0.5)))
-              or on () window:bot_baseline:observations{%[1]s,kpi="fallback",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing={{ $window }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $subject := printf `namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"` $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800` $subject | query }}{{ . | first | value | printf "%.0f" }}000{{ else }}now-1d{{ end }}&to=now
+            description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotFallbackRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-            summary: |-
-              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="fallback"}
-              and (window:bot_baseline:deviation{%[1]s,kpi="fallback"} > 1
-              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="fallback"} > 0.5)))
-              or on () window:bot_baseline:observations{%[1]s,kpi="fallback",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="fallback"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="fallback"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-        # The fallback rate, if it is above 20% in a window that has enough bot messages.
-        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
-        - record: kpi:bot_rate:high
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[1h])))
-            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[1h]))) > 0.2
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[1h]))) >= 100
-          labels:
-            kpi: fallback
-        # The same rate, unless very few chats cause it.
-        - record: kpi:bot_rate:above_default_threshold
-          expr: |-
-            kpi:bot_rate:high{kpi="fallback"}
-            unless on (cluster, namespace, job, bot, channel) window:bot_baseline:observed{kpi="fallback",window="1h"}
-            < 0.12 * window:bot_baseline:observations{kpi="fallback",window="1h"}
-          labels:
-            kpi: fallback
-        # The highest plausible rate in each window since the fixed threshold began to fire.
-        - record: window:bot_rate:upper_bound
-          expr: |-
-            (
-              window:bot_baseline:observed{kpi="fallback"}
-              + 4 * sqrt(window:bot_baseline:observed{kpi="fallback"} + 4)
-            )
-            / window:bot_baseline:observations{kpi="fallback"}
-            and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"} > 0.9
-          labels:
-            kpi: fallback
-        # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and keeps firing until it is certainly below 15% or has stayed below the threshold for 7d.
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} bot messages were fallbacks since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the fallback rate is higher than usual{{ end }}.'
+        # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, and keeps firing until it is below 17%.
+        # The threshold does not apply to an incident that the rule above reports, or if very few chats raise the rate.
+        # A quiet night leaves the recent rate unchanged.
         - alert: BotFallbackRateHigh
           expr: |-
-            group by (cluster, namespace, job, bot, channel) (
-              kpi:bot_rate:above_default_threshold{kpi="fallback"}
-              unless on (cluster, namespace, job, bot, channel) present_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}[1h])
-              unless on (cluster, namespace, job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1h"}[1h]) > 0.1
-              or ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
-              and on (cluster, namespace, job, bot, channel) window:bot_baseline:observations{kpi="fallback"} > 0
-              unless on (cluster, namespace, job, bot, channel) window:bot_rate:upper_bound{kpi="fallback"} < 0.15
-              and on (cluster, namespace, job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="fallback"}[7d:10m])
-            )
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[1h])))
+            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[1h]))) >= 100) > 0.2
+            unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="fallback"} == 0
+            or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="fallback"}) > 0.17
+            and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}[1h])
           for: 10m
           keep_firing_for: 10m
           labels:
@@ -727,234 +231,34 @@ spec:
             module: chats
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=1h&to=now
-            description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-3h&var-smoothing=1h&to=now
+            description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotFallbackRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate rose above 20%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_messages_total{%[1]s,sender="bot"}[1h]))) > 0` $bot) }} In the last hour, {{ with query (printf `sum(max without (instance, pod) (increase(bot_fallbacks_total{%[1]s}[1h])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks.{{ end }}'
-    - name: bot-chats.alerts.abandonment
-      interval: 1m
-      rules:
-        # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-        - record: window:bot_baseline:observations
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="abandonment"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="abandonment"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="abandonment"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="abandonment"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="abandonment"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="abandonment"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="abandonment"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: abandonment
-        # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-        - record: window:bot_baseline:observed
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="abandonment"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="abandonment"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="abandonment"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="abandonment"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: abandonment
-        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
-        - record: window:bot_baseline:expected
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="abandonment"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="abandonment"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="abandonment"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="abandonment"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="abandonment"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="abandonment"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="abandonment"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: abandonment
-        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
-        - record: window:bot_baseline:variance
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="abandonment"}[20m])), "window", "20m", "", "")
-              or label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="abandonment"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="abandonment"}[3h])), "window", "3h", "", "")
-              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(0.7 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(0.4 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(0.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="abandonment"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: abandonment
-        # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-        - record: window:bot_baseline:tolerance
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[20m])), "window", "20m", "", "")
-              or label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: abandonment
-        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
-        - record: window:bot_baseline:deviation
-          expr: |-
-            (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
-            / (
-              3 + sqrt(
-                4 ^ 2 * window:bot_baseline:variance{kpi="abandonment"}
-                + window:bot_baseline:tolerance{kpi="abandonment"} ^ 2
-              )
-            )
-            unless (
-              window:bot_baseline:observations{kpi="abandonment",window=~"3d|7d"}
-              unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="abandonment"} offset 3d
-              unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="abandonment",cluster=""} offset 3d
-            )
-          labels:
-            kpi: abandonment
-        # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: window:bot_alert:fired_ratio
-          expr: |-
-            max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
-              label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
-            )
-          labels:
-            alertname: BotChatsAbandoned
-            kpi: abandonment
-        # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
-        - record: kpi:bot_incident:size
-          expr: |-
-            max by (cluster, namespace, job, bot, channel) (
-              (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
-              / window:bot_baseline:observations{kpi="abandonment"}
-              and topk by (cluster, namespace, job, bot, channel) (1, window:bot_baseline:deviation{kpi="abandonment"} > 0.5)
-              and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
-            )
-          labels:
-            kpi: abandonment
-        # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
-        # The last line supplies the 0.
-        - record: kpi:bot_incident:ongoing
-          expr: |-
-            max by (cluster, namespace, job, bot, channel) (
-              ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
-              and on (cluster, namespace, job, bot, channel) (
-                window:bot_baseline:observations{kpi="abandonment"} > 0
-                and on (cluster, namespace, job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
-              )
-              unless on (cluster, namespace, job, bot, channel) (
-                window:bot_baseline:deviation{kpi="abandonment"} < 0.5
-                and (
-                  window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"}
-                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="abandonment"}))
-                )
-                / window:bot_baseline:observations{kpi="abandonment"}
-                < on (cluster, namespace, job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
-                and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"} > 0.9
-              )
-              or 0 * ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
-            )
-          labels:
-            alertname: BotChatsAbandoned
-            kpi: abandonment
-        # The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.
-        - record: window:bot_baseline:explained_by_llm
-          expr: |-
-            (1 - 1 / (window:bot_baseline:deviation{kpi="abandonment"} > 1))
-            * (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
-            / window:bot_baseline:observations{kpi="abandonment"}
-            < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
-          labels:
-            kpi: abandonment
-        # Fires if the abandonment rate is worse than usual, unless LLM errors explain it.
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 20%).'
+        # Fires if the abandonment rate is higher than usual, unless LLM errors explain it.
+        # The gauge reaches 1 when neither chance nor an ordinary bad day explains that, and stays there until a recovery.
         - alert: BotChatsAbandoned
-          expr: |-
-            group by (cluster, namespace, job, bot, channel) (
-              window:bot_baseline:deviation{kpi="abandonment"} > 1
-              unless on (cluster, namespace, job, bot, channel, window) (
-                window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"}
-                unless on (cluster, namespace, job, bot, channel) window:bot_baseline:expected{kpi="abandonment",window="1d"}
-                + window:bot_baseline:tolerance{kpi="abandonment",window="1d"} / 2
-                >= 0.24 * window:bot_baseline:observations{kpi="abandonment",window="1d"}
-              )
-              unless window:bot_baseline:explained_by_llm{kpi="abandonment"}
-              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"}
-              or last_over_time(kpi:bot_incident:ongoing{kpi="abandonment",alertname="BotChatsAbandoned"}[1d]) == 1
-            )
-          for: 1m
+          expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="abandonment"}) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
             module: chats
             severity: warning
           annotations:
-            dashboard_url: |-
-              http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="abandonment"}
-              and (window:bot_baseline:deviation{%[1]s,kpi="abandonment"} > 1
-              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="abandonment"} > 0.5)))
-              or on () window:bot_baseline:observations{%[1]s,kpi="abandonment",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing={{ $window }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: |-
-              A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[3h])))
-              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[3h] offset 1d)))
-              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[3h])))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $subject := printf `namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"` $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800` $subject | query }}{{ . | first | value | printf "%.0f" }}000{{ else }}now-1d{{ end }}&to=now
+            description: 'A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotChatsAbandoned{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-            summary: |-
-              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="abandonment"}
-              and (window:bot_baseline:deviation{%[1]s,kpi="abandonment"} > 1
-              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="abandonment"} > 0.5)))
-              or on () window:bot_baseline:observations{%[1]s,kpi="abandonment",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="abandonment"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="abandonment"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-        # The abandonment rate, if it is above 30% in a window that has enough engaged chats.
-        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
-        - record: kpi:bot_rate:above_default_threshold
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h])))
-            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h]))) > 0.3
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[90m])))
-            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[90m]))) > 0.3
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[90m]))) >= 15
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h]))) >= 60
-          labels:
-            kpi: abandonment
-        # The highest plausible rate in each window since the fixed threshold began to fire.
-        - record: window:bot_rate:upper_bound
-          expr: |-
-            (
-              window:bot_baseline:observed{kpi="abandonment"}
-              + 4 * sqrt(window:bot_baseline:observed{kpi="abandonment"} + 4)
-            )
-            / window:bot_baseline:observations{kpi="abandonment"}
-            and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"} > 0.9
-          labels:
-            kpi: abandonment
-        # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and keeps firing until it is certainly below 22.5% or has stayed below the threshold for 7d.
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} engaged chats were abandoned since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the abandonment rate is higher than usual{{ end }}.'
+        # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and keeps firing until it is below 25.5%.
+        # The threshold does not apply to an incident that the rule above reports.
+        # A quiet night leaves the recent rate unchanged.
         - alert: BotChatsAbandoned
           expr: |-
-            group by (cluster, namespace, job, bot, channel) (
-              kpi:bot_rate:above_default_threshold{kpi="abandonment"}
-              unless on (cluster, namespace, job, bot, channel) present_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}[6h])
-              unless on (cluster, namespace, job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="8h"}[1h]) > 0.15
-              or ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
-              and on (cluster, namespace, job, bot, channel) window:bot_baseline:observations{kpi="abandonment"} > 0
-              unless on (cluster, namespace, job, bot, channel) window:bot_rate:upper_bound{kpi="abandonment"} < 0.225
-              and on (cluster, namespace, job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="abandonment"}[7d:10m])
-            )
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h])))
+            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h]))) >= 60) > 0.3
+            unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="abandonment"} == 0
+            or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="abandonment"}) > 0.255
+            and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}[1h])
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -962,442 +266,54 @@ spec:
             module: chats
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=6h&to=now
-            description: |-
-              A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[6h])))
-              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[6h] offset 1d)))
-              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[6h])))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-12h&var-smoothing=6h&to=now
+            description: 'A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotChatsAbandoned{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate rose above 30%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_outcome_total{%[1]s,outcome!="unengaged"}[6h]))) > 0` $bot) }} In the last 6 hours, {{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_outcome_total{%[1]s,outcome="abandoned"}[6h])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned.{{ end }}'
-    - name: bot-segments.alerts.segment_outcome
-      interval: 2m
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 30%).'
+    - name: bot-segments.alerts
+      interval: 1m
       rules:
-        # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-        - record: window:bot_baseline:observations
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, segment, outcome, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: segment_outcome
-        # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-        - record: window:bot_baseline:observed
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, segment, outcome, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: segment_outcome
-        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
-        - record: window:bot_baseline:expected
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, segment, outcome, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: segment_outcome
-        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
-        - record: window:bot_baseline:variance
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, segment, outcome, window) (
-              label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[20m])), "window", "20m", "", "")
-              or label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h])), "window", "3h", "", "")
-              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(0.7 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(0.4 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(0.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: segment_outcome
-        # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-        - record: window:bot_baseline:tolerance
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, segment, outcome, window) (
-              label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[20m])), "window", "20m", "", "")
-              or label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: segment_outcome
-        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 9 for small samples)
-        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
-        - record: window:bot_baseline:deviation
-          expr: |-
-            (
-              window:bot_baseline:observed{kpi="segment_outcome"}
-              - window:bot_baseline:expected{kpi="segment_outcome"}
-            )
-            / (
-              9 + sqrt(
-                4 ^ 2 * window:bot_baseline:variance{kpi="segment_outcome"}
-                + window:bot_baseline:tolerance{kpi="segment_outcome"} ^ 2
-              )
-            )
-            unless (
-              window:bot_baseline:observations{kpi="segment_outcome",window=~"3d|7d"}
-              unless on (cluster, namespace, job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
-              unless on (namespace, job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome",cluster=""} offset 3d
-            )
-          labels:
-            kpi: segment_outcome
-        # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: window:bot_alert:fired_ratio
-          expr: |-
-            max by (cluster, namespace, job, bot, channel, segment, outcome, alertname, baseline, severity, window) (
-              label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
-            )
-          labels:
-            kpi: segment_outcome
-        # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
-        - record: kpi:bot_incident:size
-          expr: |-
-            max by (cluster, namespace, job, bot, channel, segment, outcome) (
-              (
-                window:bot_baseline:observed{kpi="segment_outcome"}
-                - window:bot_baseline:expected{kpi="segment_outcome"}
-              )
-              / window:bot_baseline:observations{kpi="segment_outcome"}
-              and topk by (cluster, namespace, job, bot, channel, segment, outcome) (1, window:bot_baseline:deviation{kpi="segment_outcome"} > 0.5)
-              and on (cluster, namespace, job, bot, channel, segment, outcome) ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
-            )
-          labels:
-            kpi: segment_outcome
-        # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
-        # The last line supplies the 0.
-        - record: kpi:bot_incident:ongoing
-          expr: |-
-            max by (cluster, namespace, job, bot, channel, segment, outcome) (
-              ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
-              and on (cluster, namespace, job, bot, channel, segment, outcome) (
-                window:bot_baseline:observations{kpi="segment_outcome"} > 0
-                and on (cluster, namespace, job, bot, channel, segment, outcome) avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
-              )
-              unless on (cluster, namespace, job, bot, channel, segment, outcome) (
-                window:bot_baseline:deviation{kpi="segment_outcome"} < 0.5
-                and (
-                  window:bot_baseline:observed{kpi="segment_outcome"}
-                  - window:bot_baseline:expected{kpi="segment_outcome"}
-                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="segment_outcome"}))
-                )
-                / window:bot_baseline:observations{kpi="segment_outcome"}
-                < on (cluster, namespace, job, bot, channel, segment, outcome) group_left () avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
-                and on (cluster, namespace, job, bot, channel, segment, outcome, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"} > 0.9
-              )
-              or 0 * ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
-            )
-          labels:
-            alertname: BotSegmentUnhealthy
-            kpi: segment_outcome
-        # The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.
-        - record: window:bot_baseline:explained_by_llm
-          expr: |-
-            (1 - 1 / (window:bot_baseline:deviation{kpi="segment_outcome"} > 1))
-            * (
-              window:bot_baseline:observed{kpi="segment_outcome"}
-              - window:bot_baseline:expected{kpi="segment_outcome"}
-            )
-            / window:bot_baseline:observations{kpi="segment_outcome"}
-            < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
-          labels:
-            kpi: segment_outcome
-        # Fires if a segment's escalation or abandonment rate is worse than usual, unless LLM errors explain it.
+        # Fires if a segment's escalation or abandonment rate is higher than usual, unless an incident of the whole bot explains it.
+        # The gauge reaches 1 when neither chance nor an ordinary bad day explains that, and stays there until a recovery.
         - alert: BotSegmentUnhealthy
-          expr: |-
-            group by (cluster, namespace, job, bot, channel, segment, outcome) (
-              window:bot_baseline:deviation{kpi="segment_outcome"} > 1.3
-              unless window:bot_baseline:explained_by_llm{kpi="segment_outcome"}
-              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname=~"BotHandoverRateHigh|BotChatsAbandoned",baseline="learned"}
-              unless on (cluster, namespace, job, bot, channel, segment, outcome, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"}
-              or last_over_time(kpi:bot_incident:ongoing{kpi="segment_outcome",alertname="BotSegmentUnhealthy"}[1d]) == 1
-            )
-          for: 1m
+          expr: max by (cluster, namespace, job, bot, channel, segment, outcome) (bot_baseline_deviation{kpi="segment_outcome"}) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
             module: segments
             severity: warning
           annotations:
-            dashboard_url: |-
-              http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,segment=%[2]q,outcome=%[3]q,kpi="segment_outcome"}
-              and (window:bot_baseline:deviation{%[1]s,segment=%[2]q,outcome=%[3]q,kpi="segment_outcome"} > 1
-              or topk(1, window:bot_baseline:deviation{%[1]s,segment=%[2]q,outcome=%[3]q,kpi="segment_outcome"} > 0.5)))
-              or on () window:bot_baseline:observations{%[1]s,segment=%[2]q,outcome=%[3]q,kpi="segment_outcome",window="1d"} > 0` $bot $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing={{ $window }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: 'One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ $subject := printf `namespace=%q,job=%q,bot=%q,channel=%q,segment=%q,outcome=%q,kpi="segment_outcome"` $labels.namespace $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800` $subject | query }}{{ . | first | value | printf "%.0f" }}000{{ else }}now-1d{{ end }}&to=now
+            description: 'One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotSegmentUnhealthy{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match `^[\w.-]+$` $labels.segment }} --segment={{ $labels.segment }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-            summary: |-
-              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,segment=%[2]q,outcome=%[3]q,kpi="segment_outcome"}
-              and (window:bot_baseline:deviation{%[1]s,segment=%[2]q,outcome=%[3]q,kpi="segment_outcome"} > 1
-              or topk(1, window:bot_baseline:deviation{%[1]s,segment=%[2]q,outcome=%[3]q,kpi="segment_outcome"} > 0.5)))
-              or on () window:bot_baseline:observations{%[1]s,segment=%[2]q,outcome=%[3]q,kpi="segment_outcome",window="1d"} > 0` $bot $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,segment=%[2]q,outcome=%[3]q,window=%[4]q,kpi="segment_outcome"}` $bot $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,segment=%[2]q,outcome=%[3]q,window=%[4]q,kpi="segment_outcome"}` $bot $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-    - name: bot-feedback.alerts.negative_feedback
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,segment=%q,outcome=%q,kpi="segment_outcome"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome }}Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} engaged chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the {{ if eq $labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate is higher than usual{{ end }}.'
+    - name: bot-feedback.alerts
       interval: 1m
       rules:
-        # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-        - record: window:bot_baseline:observations
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: negative_feedback
-        # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-        - record: window:bot_baseline:observed
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: negative_feedback
-        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
-        - record: window:bot_baseline:expected
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: negative_feedback
-        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
-        - record: window:bot_baseline:variance
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[20m])), "window", "20m", "", "")
-              or label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h])), "window", "3h", "", "")
-              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(0.7 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(0.4 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(0.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: negative_feedback
-        # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-        - record: window:bot_baseline:tolerance
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[20m])), "window", "20m", "", "")
-              or label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: negative_feedback
-        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
-        - record: window:bot_baseline:deviation
-          expr: |-
-            (
-              window:bot_baseline:observed{kpi="negative_feedback"}
-              - window:bot_baseline:expected{kpi="negative_feedback"}
-            )
-            / (
-              3 + sqrt(
-                4 ^ 2 * window:bot_baseline:variance{kpi="negative_feedback"}
-                + window:bot_baseline:tolerance{kpi="negative_feedback"} ^ 2
-              )
-            )
-            unless (
-              window:bot_baseline:observations{kpi="negative_feedback",window=~"3d|7d"}
-              unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
-              unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback",cluster=""} offset 3d
-            )
-          labels:
-            kpi: negative_feedback
-        # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: window:bot_alert:fired_ratio
-          expr: |-
-            max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
-              label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
-            )
-          labels:
-            alertname: BotNegativeFeedbackHigh
-            kpi: negative_feedback
-        # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
-        - record: kpi:bot_incident:size
-          expr: |-
-            max by (cluster, namespace, job, bot, channel) (
-              (
-                window:bot_baseline:observed{kpi="negative_feedback"}
-                - window:bot_baseline:expected{kpi="negative_feedback"}
-              )
-              / window:bot_baseline:observations{kpi="negative_feedback"}
-              and topk by (cluster, namespace, job, bot, channel) (1, window:bot_baseline:deviation{kpi="negative_feedback"} > 0.5)
-              and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
-            )
-          labels:
-            kpi: negative_feedback
-        # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
-        # The last line supplies the 0.
-        - record: kpi:bot_incident:ongoing
-          expr: |-
-            max by (cluster, namespace, job, bot, channel) (
-              ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
-              and on (cluster, namespace, job, bot, channel) (
-                window:bot_baseline:observations{kpi="negative_feedback"} > 0
-                and on (cluster, namespace, job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
-              )
-              unless on (cluster, namespace, job, bot, channel) (
-                window:bot_baseline:deviation{kpi="negative_feedback"} < 0.5
-                and (
-                  window:bot_baseline:observed{kpi="negative_feedback"}
-                  - window:bot_baseline:expected{kpi="negative_feedback"}
-                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="negative_feedback"}))
-                )
-                / window:bot_baseline:observations{kpi="negative_feedback"}
-                < on (cluster, namespace, job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
-                and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"} > 0.9
-              )
-              or 0 * ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
-            )
-          labels:
-            alertname: BotNegativeFeedbackHigh
-            kpi: negative_feedback
-        # The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.
-        - record: window:bot_baseline:explained_by_llm
-          expr: |-
-            (1 - 1 / (window:bot_baseline:deviation{kpi="negative_feedback"} > 1))
-            * (
-              window:bot_baseline:observed{kpi="negative_feedback"}
-              - window:bot_baseline:expected{kpi="negative_feedback"}
-            )
-            / window:bot_baseline:observations{kpi="negative_feedback"}
-            < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
-          labels:
-            kpi: negative_feedback
-        # Fires if the negative feedback rate is worse than usual, unless LLM errors explain it.
+        # Fires if the negative feedback rate is higher than usual, unless LLM errors explain it.
+        # The gauge reaches 1 when neither chance nor an ordinary bad day explains that, and stays there until a recovery.
         - alert: BotNegativeFeedbackHigh
-          expr: |-
-            group by (cluster, namespace, job, bot, channel) (
-              window:bot_baseline:deviation{kpi="negative_feedback"} > 1
-              unless on (cluster, namespace, job, bot, channel, window) (
-                window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"}
-                unless on (cluster, namespace, job, bot, channel) window:bot_baseline:expected{kpi="negative_feedback",window="1d"}
-                + window:bot_baseline:tolerance{kpi="negative_feedback",window="1d"} / 2
-                >= 0.32 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
-              )
-              unless window:bot_baseline:explained_by_llm{kpi="negative_feedback"}
-              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"}
-              or last_over_time(kpi:bot_incident:ongoing{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh"}[1d]) == 1
-            )
-          for: 1m
+          expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="negative_feedback"}) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
             module: feedback
             severity: warning
           annotations:
-            dashboard_url: |-
-              http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="negative_feedback"}
-              and (window:bot_baseline:deviation{%[1]s,kpi="negative_feedback"} > 1
-              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="negative_feedback"} > 0.5)))
-              or on () window:bot_baseline:observations{%[1]s,kpi="negative_feedback",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing={{ $window }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $subject := printf `namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"` $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800` $subject | query }}{{ . | first | value | printf "%.0f" }}000{{ else }}now-1d{{ end }}&to=now
+            description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotNegativeFeedbackHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-            summary: |-
-              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="negative_feedback"}
-              and (window:bot_baseline:deviation{%[1]s,kpi="negative_feedback"} > 1
-              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="negative_feedback"} > 0.5)))
-              or on () window:bot_baseline:observations{%[1]s,kpi="negative_feedback",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="negative_feedback"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="negative_feedback"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-        # The negative feedback rate, if it is above 40% in a window that has enough feedback ratings.
-        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
-        - record: kpi:bot_rate:high
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating="negative"}[1d])))
-            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d]))) > 0.4
-            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating="negative"}[6h])))
-            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating=~"positive|negative"}[6h]))) <= 0.4
-            and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_feedback_ratings{rating=~"positive|negative"}[1h] offset 1d))
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d]))) >= 100
-          labels:
-            kpi: negative_feedback
-        # The same rate, unless very few chats cause it.
-        - record: kpi:bot_rate:above_default_threshold
-          expr: |-
-            kpi:bot_rate:high{kpi="negative_feedback"}
-            unless on (cluster, namespace, job, bot, channel) window:bot_baseline:observed{kpi="negative_feedback",window="1d"}
-            < 0.24 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
-          labels:
-            kpi: negative_feedback
-        # The highest plausible rate in each window since the fixed threshold began to fire.
-        - record: window:bot_rate:upper_bound
-          expr: |-
-            (
-              window:bot_baseline:observed{kpi="negative_feedback"}
-              + 4 * sqrt(window:bot_baseline:observed{kpi="negative_feedback"} + 4)
-            )
-            / window:bot_baseline:observations{kpi="negative_feedback"}
-            and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
-          labels:
-            kpi: negative_feedback
-        # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and keeps firing until it is certainly below 30% or has stayed below the threshold for 7d.
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} feedback ratings were negative since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the negative feedback rate is higher than usual{{ end }}.'
+        # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, and keeps firing until it is below 34%.
+        # The threshold does not apply to an incident that the rule above reports, or if very few chats raise the rate.
+        # A quiet night leaves the recent rate unchanged.
         - alert: BotNegativeFeedbackHigh
           expr: |-
-            group by (cluster, namespace, job, bot, channel) (
-              kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}
-              unless on (cluster, namespace, job, bot, channel) present_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}[1d])
-              unless on (cluster, namespace, job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1d"}[1h]) > 0.2
-              or ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
-              and on (cluster, namespace, job, bot, channel) window:bot_baseline:observations{kpi="negative_feedback"} > 0
-              unless on (cluster, namespace, job, bot, channel) window:bot_rate:upper_bound{kpi="negative_feedback"} < 0.3
-              and on (cluster, namespace, job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}[7d:10m])
-            )
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating="negative"}[1d])))
+            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d]))) >= 100) > 0.4
+            unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="negative_feedback"} == 0
+            or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="negative_feedback"}) > 0.34
+            and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}[1h])
           for: 30m
           keep_firing_for: 10m
           labels:
@@ -1405,50 +321,30 @@ spec:
             module: feedback
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=1d&to=now
-            description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down).{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-2d&var-smoothing=1d&to=now
+            description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down).{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotNegativeFeedbackHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate rose above 40%.{{ with query (printf `sum(max without (instance, pod) (delta(bot_feedback_ratings{%[1]s,rating=~"positive|negative"}[1d]))) > 0` $bot) }} In the last day, {{ with query (printf `sum(max without (instance, pod) (delta(bot_feedback_ratings{%[1]s,rating="negative"}[1d])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative.{{ end }}'
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 40%).'
     - name: bot-satisfaction.alerts
       interval: 1m
       rules:
-        # Fires if the average CSAT rating in the last 7d is below 3.5, and keeps firing until it is clearly above that.
+        # Fires if the average CSAT rating in the last 7d is below 3.5, and keeps firing until it reaches 3.6.
+        # A changed rating counts with its latest score, as in reports.
+        # The threshold does not apply for a week after BotCSATDropped, or to a new bot that may be below it by chance.
         - alert: BotCSATLow
           expr: |-
-            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[7d])))
-            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d]))) >= 50) < 3.5
-            and (
-              sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_csat_score_count[1h] offset 7d))
-              or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[7d:1h])))
-              / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h]))) >= 1)
-              + 3 / sqrt(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h])))) < 3.5
-            )
-            unless on (cluster, namespace, job, bot, channel) (
-              group without (cluster) (
-                count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[1d:10m])
-                unless on (cluster) last_over_time(bot_exporter_ready[1d])
+            sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_csat_score_sum[7d]))
+              + (
+                max without (instance, pod) (delta(bot_csat_points[7d]))
+                - max without (instance, pod) (delta(bot_csat_score_sum[7d]))
               )
-              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
-              or ignoring (cluster) count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[1d:10m])
-              or (
-                group without (cluster) (
-                  count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[7d:10m])
-                  unless on (cluster) last_over_time(bot_exporter_ready[1d])
-                )
-                and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
-                or ignoring (cluster) count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[7d:10m])
-              )
-              unless on (cluster, namespace, job, bot, channel) sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[1d:1h])))
-              / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[1d:1h]))) >= 1)
-              + 3 / sqrt(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[1d:1h])))) < 3.5
             )
-            or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[7d:1h])))
-            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h]))) >= 1)
-            < 3.5 + clamp(3 / sqrt(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h])))), 0.05, 0.3)
-            and on (cluster, namespace, job, bot, channel) (
-              group without (cluster) (ALERTS{alertname="BotCSATLow",alertstate="firing"} unless on (cluster) last_over_time(bot_exporter_ready[1d]))
-              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
-              or ignoring (cluster) ALERTS{alertname="BotCSATLow",alertstate="firing"}
+            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d]))) >= 50)
+            < (
+              3.6 * group by (cluster, namespace, job, bot, channel) (last_over_time(ALERTS{alertname="BotCSATLow",alertstate="firing"}[1h]))
+              or 3.5 * group by (cluster, namespace, job, bot, channel) (bot_csat_points)
+              unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="csat"} == 0
             )
           for: 1h
           keep_firing_for: 10m
@@ -1456,28 +352,24 @@ spec:
             module: satisfaction
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -1.2096e+06)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=7d&to=now
-            description: 'In the last 7 days, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotCSATLow{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-14d&var-smoothing=7d&to=now
+            description: 'In the last 7 days, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotCSATLow{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5 (threshold 3.5).'
-        # Fires if the exporter is too old to learn usual values, and the average CSAT rating in the last 7d is more than 0.4 points lower than in the 7d before.
+        # Fires if the average CSAT rating is lower than usual, unless LLM errors explain it.
+        # The gauge reaches 1 when neither chance nor an ordinary bad day explains that, and stays there until a recovery.
         - alert: BotCSATDropped
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[7d:1h] offset 7d)))
-            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h] offset 7d))) >= 200)
-            - sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[7d:1h])))
-            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h]))) >= 200) > 0.4
-            unless sum by (cluster, namespace, job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h])))
-          for: 1h
+          expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="csat"}) >= 1
           keep_firing_for: 10m
           labels:
+            baseline: learned
             module: satisfaction
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -1.2096e+06)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=7d&to=now
-            description: 'In the last 7 days, the average customer satisfaction (CSAT) rating of bot {{ $labels.bot }} on {{ $labels.channel }} was {{ $value | printf "%.2f" }} points lower than in the previous 7 days. Ratings range from 1 to 5.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $subject := printf `namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"` $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800` $subject | query }}{{ . | first | value | printf "%.0f" }}000{{ else }}now-1d{{ end }}&to=now
+            description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotCSATDropped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating fell by {{ $value | printf "%.2f" }} points (threshold 0.4).'
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} CSAT ratings averaged {{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s})) / sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.2f" }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s})) / sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.2f" }} is usual{{ else }}the average CSAT rating is lower than usual{{ end }}.'
         # Fires if the survey response rate in the last 1d is below 50% of the rate in the 7d before.
         - alert: BotCSATResponseCollapsed
           expr: |-
@@ -1493,222 +385,21 @@ spec:
             module: satisfaction
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=1d&to=now
-            description: 'In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} answered {{ $value | printf "%.2g" | humanizePercentage }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotCSATResponseCollapsed{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-2d&var-smoothing=1d&to=now
+            description: 'In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} answered {{ $value | printf "%.2g" | humanizePercentage }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotCSATResponseCollapsed{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATResponseCollapsed.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the survey response rate fell to {{ $value | printf "%.2g" | humanizePercentage }}, which is less than 50% of its earlier value.'
-    - name: bot-satisfaction.alerts.csat
-      interval: 1m
-      rules:
-        # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-        - record: window:bot_baseline:observations
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="csat"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="csat"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="csat"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="csat"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="csat"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="csat"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: csat
-        # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-        - record: window:bot_baseline:observed
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="csat"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="csat"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="csat"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="csat"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="csat"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="csat"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="csat"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: csat
-        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
-        - record: window:bot_baseline:expected
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="csat"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="csat"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="csat"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="csat"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="csat"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="csat"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="csat"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: csat
-        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
-        - record: window:bot_baseline:variance
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="csat"}[20m])), "window", "20m", "", "")
-              or label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="csat"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="csat"}[3h])), "window", "3h", "", "")
-              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="csat"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(0.7 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="csat"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(0.4 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="csat"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(0.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="csat"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: csat
-        # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-        - record: window:bot_baseline:tolerance
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="csat"}[20m])), "window", "20m", "", "")
-              or label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="csat"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="csat"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="csat"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="csat"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: csat
-        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 5 for small samples)
-        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
-        - record: window:bot_baseline:deviation
-          expr: |-
-            (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
-            / (5 + sqrt(4 ^ 2 * window:bot_baseline:variance{kpi="csat"} + window:bot_baseline:tolerance{kpi="csat"} ^ 2))
-            unless (
-              window:bot_baseline:observations{kpi="csat",window=~"3d|7d"}
-              unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="csat"} offset 3d
-              unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="csat",cluster=""} offset 3d
-            )
-          labels:
-            kpi: csat
-        # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: window:bot_alert:fired_ratio
-          expr: |-
-            max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
-              label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
-            )
-          labels:
-            alertname: BotCSATDropped
-            kpi: csat
-        # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
-        - record: kpi:bot_incident:size
-          expr: |-
-            max by (cluster, namespace, job, bot, channel) (
-              (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
-              / window:bot_baseline:observations{kpi="csat"}
-              and topk by (cluster, namespace, job, bot, channel) (1, window:bot_baseline:deviation{kpi="csat"} > 0.5)
-              and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
-            )
-          labels:
-            kpi: csat
-        # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
-        # The last line supplies the 0.
-        - record: kpi:bot_incident:ongoing
-          expr: |-
-            max by (cluster, namespace, job, bot, channel) (
-              ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
-              and on (cluster, namespace, job, bot, channel) (window:bot_baseline:observations{kpi="csat"} > 0 and on (cluster, namespace, job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d]))
-              unless on (cluster, namespace, job, bot, channel) (
-                window:bot_baseline:deviation{kpi="csat"} < 0.5
-                and (
-                  window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"}
-                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="csat"}))
-                )
-                / window:bot_baseline:observations{kpi="csat"}
-                < on (cluster, namespace, job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
-                and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"} > 0.9
-              )
-              or 0 * ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
-            )
-          labels:
-            alertname: BotCSATDropped
-            kpi: csat
-        # The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.
-        - record: window:bot_baseline:explained_by_llm
-          expr: |-
-            (1 - 1 / (window:bot_baseline:deviation{kpi="csat"} > 1))
-            * (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
-            / window:bot_baseline:observations{kpi="csat"} / 4
-            < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
-          labels:
-            kpi: csat
-        # Fires if the average CSAT rating is worse than usual, unless LLM errors explain it.
-        - alert: BotCSATDropped
-          expr: |-
-            group by (cluster, namespace, job, bot, channel) (
-              window:bot_baseline:deviation{kpi="csat"} > 1 unless window:bot_baseline:explained_by_llm{kpi="csat"}
-              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"}
-              or last_over_time(kpi:bot_incident:ongoing{kpi="csat",alertname="BotCSATDropped"}[1d]) == 1
-            )
-          for: 1m
-          keep_firing_for: 10m
-          labels:
-            baseline: learned
-            module: satisfaction
-            severity: warning
-          annotations:
-            dashboard_url: |-
-              http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="csat"}
-              and (window:bot_baseline:deviation{%[1]s,kpi="csat"} > 1
-              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="csat"} > 0.5)))
-              or on () window:bot_baseline:observations{%[1]s,kpi="csat",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing={{ $window }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-            summary: |-
-              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="csat"}
-              and (window:bot_baseline:deviation{%[1]s,kpi="csat"} > 1
-              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="csat"} > 0.5)))
-              or on () window:bot_baseline:observations{%[1]s,kpi="csat",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ . | first | value | printf "%.0f" }} CSAT ratings averaged {{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="csat"}
-              / window:bot_baseline:observations{%[1]s,window=%[2]q,kpi="csat"}` $bot $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="csat"}
-              / window:bot_baseline:observations{%[1]s,window=%[2]q,kpi="csat"}` $bot $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} is usual{{ else }}the last day has no data that could show a recovery{{ end }}.
     - name: bot-traffic.alerts
       interval: 1m
       rules:
-        # Fires if there were no user messages for 8m at a time that usually has some, and keeps firing until they return, for up to 7d.
+        # Fires if there were no user messages for 8m at a time that usually has some, and keeps firing until they return, for about a week.
         - alert: BotTrafficStopped
           expr: |-
-            (
-              min_over_time(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 9990m) > 500
-              and max_over_time(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[6h:30m])))[6h:1h]) > 1500
-              or min_over_time(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 1350m) > 500
-              and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[6h]))) > 1500
-            )
-            unless (
-              min_over_time(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 20070m) < 250
-              and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h] offset 8m))) < 500
-            )
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_silence_usual_hourly_messages{onset="sudden"})) > 500
+            and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 480
             unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[8m]))) > 0
-            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"}))
-            > sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"} offset 6m))
             and on (cluster, namespace, job) bot_exporter_ready == 1
-            and on (cluster, namespace, job) bot_exporter_ready offset 6m == 1
-            unless on (cluster, namespace, job, bot, channel) (
-              group without (cluster) (
-                count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="8m",severity="critical"}[8m])
-                unless on (cluster) last_over_time(bot_exporter_ready[1d])
-              )
-              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
-              or ignoring (cluster) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="8m",severity="critical"}[8m])
-            )
-            or group by (cluster, namespace, job, bot, channel) (
-              group without (cluster) (
-                ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="8m",severity="critical"}
-                unless on (cluster) last_over_time(bot_exporter_ready[1d])
-              )
-              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
-              or ignoring (cluster) ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="8m",severity="critical"}
-            )
-            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[18m]))) > 0
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[7d:2h]))) > 0
+            and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1h] offset 8m) == 1
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -1716,46 +407,18 @@ spec:
             severity: critical
             window: 8m
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=15m&to=now
-            description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-3h&var-smoothing=15m&to=now
+            description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotTrafficStopped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 8 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
-        # Fires if there were no user messages for 50m at a time that usually has some, and keeps firing until they return, for up to 7d.
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 8 minutes or more, although it usually gets at least {{ $value | printf "%.0f" }} per hour at such a time.'
+        # Fires if there were no user messages for 50m at a time that usually has some, and keeps firing until they return, for about a week.
         - alert: BotTrafficStopped
           expr: |-
-            (
-              min_over_time(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 9990m) > 50
-              and max_over_time(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[6h:30m])))[6h:1h]) > 150
-              or min_over_time(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 1350m) > 50
-              and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[6h]))) > 150
-            )
-            unless (
-              min_over_time(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 20070m) < 25
-              and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h] offset 50m))) < 50
-            )
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_silence_usual_hourly_messages{onset="sudden"})) > 50
+            and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 3000
             unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[50m]))) > 0
-            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"}))
-            > sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"} offset 48m))
             and on (cluster, namespace, job) bot_exporter_ready == 1
-            and on (cluster, namespace, job) bot_exporter_ready offset 48m == 1
-            unless on (cluster, namespace, job, bot, channel) (
-              group without (cluster) (
-                count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="50m",severity="critical"}[50m])
-                unless on (cluster) last_over_time(bot_exporter_ready[1d])
-              )
-              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
-              or ignoring (cluster) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="50m",severity="critical"}[50m])
-            )
-            or group by (cluster, namespace, job, bot, channel) (
-              group without (cluster) (
-                ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="50m",severity="critical"}
-                unless on (cluster) last_over_time(bot_exporter_ready[1d])
-              )
-              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
-              or ignoring (cluster) ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="50m",severity="critical"}
-            )
-            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h]))) > 0
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[7d:2h]))) > 0
+            and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1h] offset 50m) == 1
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -1763,41 +426,18 @@ spec:
             severity: critical
             window: 50m
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=50m&to=now
-            description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-3h&var-smoothing=50m&to=now
+            description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotTrafficStopped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 50 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
-        # Fires if there were no user messages for 3h at a time that usually has some, and keeps firing until they return, for up to 7d.
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 50 minutes or more, although it usually gets at least {{ $value | printf "%.0f" }} per hour at such a time.'
+        # Fires if there were no user messages for 3h at a time that usually has some, and keeps firing until they return, for about a week.
         - alert: BotTrafficStopped
           expr: |-
-            (
-              min_over_time(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 9990m) > 15
-              or min_over_time(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 1350m) > 15
-              and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[6h]))) > 15
-            )
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_silence_usual_hourly_messages{onset="any"})) > 15
+            and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 10800
             unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[3h]))) > 0
-            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"}))
-            > sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"} offset 178m))
             and on (cluster, namespace, job) bot_exporter_ready == 1
-            and on (cluster, namespace, job) bot_exporter_ready offset 178m == 1
-            unless on (cluster, namespace, job, bot, channel) (
-              group without (cluster) (
-                count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3h"}[3h])
-                unless on (cluster) last_over_time(bot_exporter_ready[1d])
-              )
-              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
-              or ignoring (cluster) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3h"}[3h])
-            )
-            or group by (cluster, namespace, job, bot, channel) (
-              group without (cluster) (
-                ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3h",severity="warning"}
-                unless on (cluster) last_over_time(bot_exporter_ready[1d])
-              )
-              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
-              or ignoring (cluster) ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3h",severity="warning"}
-            )
-            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[70m]))) > 0
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[7d:2h]))) > 0
+            and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1h] offset 3h) == 1
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -1805,11 +445,11 @@ spec:
             severity: warning
             window: 3h
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=3h&to=now
-            description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-6h&var-smoothing=3h&to=now
+            description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotTrafficStopped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 hours or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
-        # Fires if there were no user messages for 3d at a time that usually has some, and keeps firing until they return, for up to 7d.
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 hours or more, although it usually gets at least {{ $value | printf "%.0f" }} per hour at such a time.'
+        # Fires if there were no user messages for 3d at a time that usually has some, and keeps firing until they return, for about a week.
         - alert: BotTrafficStopped
           expr: |-
             count_over_time(
@@ -1818,29 +458,7 @@ spec:
                 unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1d]))) > 0
               )[5d:1d]
             ) >= 3
-            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[3d]))) > 0
-            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"}))
-            > sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"} offset 4318m))
-            and on (cluster, namespace, job) bot_exporter_ready == 1
-            and on (cluster, namespace, job) bot_exporter_ready offset 4318m == 1
-            unless on (cluster, namespace, job, bot, channel) (
-              group without (cluster) (
-                count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3d"}[4d:1h])
-                unless on (cluster) last_over_time(bot_exporter_ready[1d])
-              )
-              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
-              or ignoring (cluster) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3d"}[4d:1h])
-            )
-            or group by (cluster, namespace, job, bot, channel) (
-              group without (cluster) (
-                ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3d",severity="warning"}
-                unless on (cluster) last_over_time(bot_exporter_ready[1d])
-              )
-              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
-              or ignoring (cluster) ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3d",severity="warning"}
-            )
-            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[70m]))) > 0
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[7d:2h]))) > 0
+            and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 259200
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -1848,242 +466,41 @@ spec:
             severity: warning
             window: 3d
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -518400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=3d&to=now
-            description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-6d&var-smoothing=3d&to=now
+            description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotTrafficStopped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 days or more{{ if gt $value 1.0 }}, although it got messages on {{ $value }} of the same weekdays a week earlier{{ end }}.'
-    - name: bot-llm.alerts.llm_errors
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 days or more, although it got messages on {{ $value }} of the same weekdays a week earlier.'
+    - name: bot-llm.alerts
       interval: 1m
       rules:
-        # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-        - record: window:bot_baseline:observations
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="llm_errors"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="llm_errors"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="llm_errors"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="llm_errors"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="llm_errors"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="llm_errors"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="llm_errors"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: llm_errors
-        # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-        - record: window:bot_baseline:observed
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="llm_errors"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="llm_errors"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: llm_errors
-        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
-        - record: window:bot_baseline:expected
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="llm_errors"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="llm_errors"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="llm_errors"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: llm_errors
-        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
-        - record: window:bot_baseline:variance
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="llm_errors"}[20m])), "window", "20m", "", "")
-              or label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="llm_errors"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="llm_errors"}[3h])), "window", "3h", "", "")
-              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(0.7 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(0.4 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(0.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="llm_errors"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: llm_errors
-        # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-        - record: window:bot_baseline:tolerance
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, window) (
-              label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[20m])), "window", "20m", "", "")
-              or label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: llm_errors
-        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
-        - record: window:bot_baseline:deviation
-          expr: |-
-            (window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"})
-            / (
-              3 + sqrt(
-                4 ^ 2 * window:bot_baseline:variance{kpi="llm_errors"}
-                + window:bot_baseline:tolerance{kpi="llm_errors"} ^ 2
-              )
-            )
-            unless (
-              window:bot_baseline:observations{kpi="llm_errors",window=~"3d|7d"}
-              unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="llm_errors"} offset 3d
-              unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="llm_errors",cluster=""} offset 3d
-            )
-          labels:
-            kpi: llm_errors
-        # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: window:bot_alert:fired_ratio
-          expr: |-
-            max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
-              label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
-            )
-          labels:
-            alertname: BotModelErrorsHigh
-            kpi: llm_errors
-        # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
-        - record: kpi:bot_incident:size
-          expr: |-
-            max by (cluster, namespace, job, bot, channel) (
-              (window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"})
-              / window:bot_baseline:observations{kpi="llm_errors"}
-              and topk by (cluster, namespace, job, bot, channel) (1, window:bot_baseline:deviation{kpi="llm_errors"} > 0.5)
-              and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
-            )
-          labels:
-            kpi: llm_errors
-        # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
-        # The last line supplies the 0.
-        - record: kpi:bot_incident:ongoing
-          expr: |-
-            max by (cluster, namespace, job, bot, channel) (
-              ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
-              and on (cluster, namespace, job, bot, channel) (
-                window:bot_baseline:observations{kpi="llm_errors"} > 0
-                and on (cluster, namespace, job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
-              )
-              unless on (cluster, namespace, job, bot, channel) (
-                window:bot_baseline:deviation{kpi="llm_errors"} < 0.5
-                and (
-                  window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"}
-                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="llm_errors"}))
-                )
-                / window:bot_baseline:observations{kpi="llm_errors"}
-                < on (cluster, namespace, job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
-                and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"} > 0.9
-              )
-              or 0 * ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
-            )
-          labels:
-            alertname: BotModelErrorsHigh
-            kpi: llm_errors
-        # The rise in other rates that reported LLM errors explain, which is 2 times their own rise. Other alerts read this series.
-        - record: window:bot_llm_errors:impact
-          expr: |-
-            2 * sum by (cluster, namespace, job, bot, window) (window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"})
-            / (sum by (cluster, namespace, job, bot, window) (window:bot_baseline:observations{kpi="llm_errors"}) > 0)
-            and on (cluster, namespace, job, bot) (
-              window:bot_alert:fired_ratio{kpi="llm_errors",window="7d",severity!="info"}
-              or ALERTS{alertname="BotModelErrorsHigh",severity!="info"}
-            )
-          labels:
-            kpi: llm_errors
-        # Fires if the LLM error rate is worse than usual.
+        # Fires if the LLM error rate is higher than usual.
+        # The gauge reaches 1 when neither chance nor an ordinary bad day explains that, and stays there until a recovery.
         - alert: BotModelErrorsHigh
-          expr: |-
-            group by (cluster, namespace, job, bot, channel) (
-              window:bot_baseline:deviation{kpi="llm_errors"} > 1
-              unless on (cluster, namespace, job, bot, channel, window) (
-                window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"}
-                unless on (cluster, namespace, job, bot, channel) window:bot_baseline:expected{kpi="llm_errors",window="1d"}
-                + window:bot_baseline:tolerance{kpi="llm_errors",window="1d"} / 2
-                >= 0.08 * window:bot_baseline:observations{kpi="llm_errors",window="1d"}
-              )
-              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"}
-              or last_over_time(kpi:bot_incident:ongoing{kpi="llm_errors",alertname="BotModelErrorsHigh"}[1d]) == 1
-            )
-          for: 1m
+          expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_errors"}) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
             module: llm
             severity: warning
           annotations:
-            dashboard_url: |-
-              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="llm_errors"}
-              and (window:bot_baseline:deviation{%[1]s,kpi="llm_errors"} > 1
-              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="llm_errors"} > 0.5)))
-              or on () window:bot_baseline:observations{%[1]s,kpi="llm_errors",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing={{ $window }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: |-
-              A high percentage of the bot's LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h])))
-              - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h] offset 1d)))
-              or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h])))) > 0)` $bot) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $subject := printf `namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"` $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800` $subject | query }}{{ . | first | value | printf "%.0f" }}000{{ else }}now-1d{{ end }}&to=now
+            description: 'A high percentage of the bot''s LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h]))) - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h] offset 1d))) or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h])))) > 0)` $subject | query }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To see what the affected chats share, run: bot-exporter why BotModelErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-            summary: |-
-              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="llm_errors"}
-              and (window:bot_baseline:deviation{%[1]s,kpi="llm_errors"} > 1
-              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="llm_errors"} > 0.5)))
-              or on () window:bot_baseline:observations{%[1]s,kpi="llm_errors",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="llm_errors"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="llm_errors"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-        # The LLM error rate, if it is above 10% in a window that has enough LLM calls.
-        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
-        - record: kpi:bot_rate:above_default_threshold
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[15m])))
-            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[15m]))) > 0.1
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[15m]))) >= 50
-            or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[6h])))
-            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[6h]))) > 0.1
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[90m])))
-            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[90m]))) > 0.1
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[90m]))) >= 12.5
-            unless (
-              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[15m])))
-              / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[15m]))) <= 0.1
-              and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[15m]))) >= 12.5
-            )
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[6h]))) >= 50
-          labels:
-            kpi: llm_errors
-        # The highest plausible rate in each window since the fixed threshold began to fire.
-        - record: window:bot_rate:upper_bound
-          expr: |-
-            (
-              window:bot_baseline:observed{kpi="llm_errors"}
-              + 4 * sqrt(window:bot_baseline:observed{kpi="llm_errors"} + 4)
-            )
-            / window:bot_baseline:observations{kpi="llm_errors"}
-            and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"} > 0.9
-          labels:
-            kpi: llm_errors
-        # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and keeps firing until it is certainly below 7.5% or has stayed below the threshold for 7d.
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} LLM calls failed since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the LLM error rate is higher than usual{{ end }}.'
+        # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and keeps firing until it is below 8.5%.
+        # The threshold does not apply to an incident that the rule above reports.
+        # A quiet night leaves the recent rate unchanged.
         - alert: BotModelErrorsHigh
           expr: |-
-            group by (cluster, namespace, job, bot, channel) (
-              kpi:bot_rate:above_default_threshold{kpi="llm_errors"}
-              unless on (cluster, namespace, job, bot, channel) present_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
-              or ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
-              and on (cluster, namespace, job, bot, channel) window:bot_baseline:observations{kpi="llm_errors"} > 0
-              unless on (cluster, namespace, job, bot, channel) window:bot_rate:upper_bound{kpi="llm_errors"} < 0.075
-              and on (cluster, namespace, job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="llm_errors"}[7d:10m])
+            (
+              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[15m])))
+              / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[15m]))) >= 50) > 0.1
+              or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[6h])))
+              / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[6h]))) >= 50) > 0.1
             )
+            unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="llm_errors"} == 0
+            or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="llm_errors"}) > 0.085
+            and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
           for: 5m
           keep_firing_for: 10m
           labels:
@@ -2091,250 +508,58 @@ spec:
             module: llm
             severity: warning
           annotations:
-            dashboard_url: |-
-              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))
-              / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s}[15m]))) > 0.1
-              and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s}[15m]))) >= 50` $bot) }}{{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=15m{{ else }}{{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=6h{{ end }}&to=now
-            description: |-
-              A high percentage of the bot's LLM calls fail.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))
-              - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m] offset 1d)))
-              or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))) > 0)` $bot) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-6h&var-smoothing=15m&to=now
+            description: 'A high percentage of the bot''s LLM calls fail.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m]))) - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m] offset 1d))) or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))) > 0)` $subject | query }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To see what the affected chats share, run: bot-exporter why BotModelErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate rose above 10%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{%[1]s}[15m]))) > 0` $bot) }} In the last 15 minutes, {{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed.{{ end }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{%[1]s}[6h]))) > 0` $bot) }} In the last 6 hours, {{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[6h])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed.{{ end }}'
-    - name: bot-llm.alerts
-      interval: 1m
-      rules:
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 10%).'
         # Fires if the LLM cost in the last 1d is unusually high.
         - alert: BotModelCostHigh
           expr: |-
             sum by (cluster, namespace, job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[1d])))
             > 2 * sum by (cluster, namespace, job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[1d] offset 7d))) + 5
-            and sum by (cluster, namespace, job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[1d])))
-            > 2 * (sum by (cluster, namespace, job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[7d:1h] offset 1d)))
-            / on (bot, channel, cluster, job, namespace) group_left () ((sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[7d:1h] offset 1d)))
-            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) < 7
-            or 0 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[1d]))) + 7) > 0)) + 5
-            and on (cluster, namespace, job, bot, channel) sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[1d]))) >= 100
+            > 2 * sum by (cluster, namespace, job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[7d:1h] offset 1d)))
+            * ignoring (currency) group_left () clamp_min(
+              (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) + 1)
+              / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[7d:1h] offset 1d))) + 7), 0.1429
+            ) + 5
+            and ignoring (currency) sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[1d]))) >= 100
           for: 30m
           keep_firing_for: 10m
           labels:
             module: llm
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=1d&to=now
-            description: |-
-              The threshold for bot {{ $labels.bot }} on {{ $labels.channel }} is 2 times the usual cost, plus 5 {{ $labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week's cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d])))
-              - (sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d] offset 1d)))
-              or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d])))) > 0)` $bot) }}{{ with . | first | label "model" }} Compared with yesterday, the cost increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelCostHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-2d&var-smoothing=1d&to=now
+            description: 'The threshold for bot {{ $labels.bot }} on {{ $labels.channel }} is 2 times the usual cost, plus 5 {{ $labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week''s cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d]))) - (sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d] offset 1d))) or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d])))) > 0)` $subject | query }}{{ with . | first | label "model" }} Compared with yesterday, the cost increased most for the model "{{ . }}".{{ end }}{{ end }} To see what the affected chats share, run: bot-exporter why BotModelCostHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelCostHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: LLM calls cost {{ $value | printf "%.2f" }} {{ $labels.currency }} in the last day, more than 2 times the usual cost.'
-    - name: bot-tools.alerts.tool_errors
+    - name: bot-tools.alerts
       interval: 1m
       rules:
-        # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-        - record: window:bot_baseline:observations
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, tool, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="tool_errors"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="tool_errors"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="tool_errors"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="tool_errors"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="tool_errors"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="tool_errors"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="tool_errors"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: tool_errors
-        # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-        - record: window:bot_baseline:observed
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, tool, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="tool_errors"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="tool_errors"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: tool_errors
-        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
-        - record: window:bot_baseline:expected
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, tool, window) (
-              label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="tool_errors"}[20m])), "window", "20m", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="tool_errors"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="tool_errors"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: tool_errors
-        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
-        - record: window:bot_baseline:variance
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, tool, window) (
-              label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="tool_errors"}[20m])), "window", "20m", "", "")
-              or label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="tool_errors"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="tool_errors"}[3h])), "window", "3h", "", "")
-              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(0.7 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(0.4 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(0.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="tool_errors"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: tool_errors
-        # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-        - record: window:bot_baseline:tolerance
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, tool, window) (
-              label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[20m])), "window", "20m", "", "")
-              or label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1h])), "window", "1h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h])), "window", "3h", "", "")
-              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[8h:10m])), "window", "8h", "", "")
-              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m])), "window", "1d", "", "")
-              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h])), "window", "3d", "", "")
-              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h])), "window", "7d", "", "")
-            )
-          labels:
-            kpi: tool_errors
-        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
-        - record: window:bot_baseline:deviation
-          expr: |-
-            (window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"})
-            / (
-              3 + sqrt(
-                4 ^ 2 * window:bot_baseline:variance{kpi="tool_errors"}
-                + window:bot_baseline:tolerance{kpi="tool_errors"} ^ 2
-              )
-            )
-            unless (
-              window:bot_baseline:observations{kpi="tool_errors",window=~"3d|7d"}
-              unless on (cluster, namespace, job, bot, channel, tool) bot_baseline_observations_total{kpi="tool_errors"} offset 3d
-              unless on (namespace, job, bot, channel, tool) bot_baseline_observations_total{kpi="tool_errors",cluster=""} offset 3d
-            )
-          labels:
-            kpi: tool_errors
-        # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: window:bot_alert:fired_ratio
-          expr: |-
-            max by (cluster, namespace, job, bot, channel, tool, alertname, baseline, severity, window) (
-              label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
-            )
-          labels:
-            alertname: BotToolErrorsHigh
-            kpi: tool_errors
-        # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
-        - record: kpi:bot_incident:size
-          expr: |-
-            max by (cluster, namespace, job, bot, channel, tool) (
-              (window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"})
-              / window:bot_baseline:observations{kpi="tool_errors"}
-              and topk by (cluster, namespace, job, bot, channel, tool) (1, window:bot_baseline:deviation{kpi="tool_errors"} > 0.5)
-              and on (cluster, namespace, job, bot, channel, tool) ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
-            )
-          labels:
-            kpi: tool_errors
-        # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
-        # The last line supplies the 0.
-        - record: kpi:bot_incident:ongoing
-          expr: |-
-            max by (cluster, namespace, job, bot, channel, tool) (
-              ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
-              and on (cluster, namespace, job, bot, channel, tool) (
-                window:bot_baseline:observations{kpi="tool_errors"} > 0
-                and on (cluster, namespace, job, bot, channel, tool) avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
-              )
-              unless on (cluster, namespace, job, bot, channel, tool) (
-                window:bot_baseline:deviation{kpi="tool_errors"} < 0.5
-                and (
-                  window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"}
-                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="tool_errors"}))
-                )
-                / window:bot_baseline:observations{kpi="tool_errors"}
-                < on (cluster, namespace, job, bot, channel, tool) group_left () avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
-                and on (cluster, namespace, job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="learned"} > 0.9
-              )
-              or 0 * ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
-            )
-          labels:
-            alertname: BotToolErrorsHigh
-            kpi: tool_errors
-        # Fires if the tool error rate is worse than usual.
+        # Fires if the tool error rate is higher than usual.
+        # The gauge reaches 1 when neither chance nor an ordinary bad day explains that, and stays there until a recovery.
         - alert: BotToolErrorsHigh
-          expr: |-
-            group by (cluster, namespace, job, bot, channel, tool) (
-              window:bot_baseline:deviation{kpi="tool_errors"} > 1
-              unless on (cluster, namespace, job, bot, channel, tool, window) (
-                window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"}
-                unless on (cluster, namespace, job, bot, channel, tool) window:bot_baseline:expected{kpi="tool_errors",window="1d"}
-                + window:bot_baseline:tolerance{kpi="tool_errors",window="1d"} / 2
-                >= 0.16 * window:bot_baseline:observations{kpi="tool_errors",window="1d"}
-              )
-              unless on (cluster, namespace, job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="learned"}
-              or last_over_time(kpi:bot_incident:ongoing{kpi="tool_errors",alertname="BotToolErrorsHigh"}[1d]) == 1
-            )
-          for: 1m
+          expr: max by (cluster, namespace, job, bot, channel, tool) (bot_baseline_deviation{kpi="tool_errors"}) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
             module: llm
             severity: warning
           annotations:
-            dashboard_url: |-
-              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,tool=%[2]q,kpi="tool_errors"}
-              and (window:bot_baseline:deviation{%[1]s,tool=%[2]q,kpi="tool_errors"} > 1
-              or topk(1, window:bot_baseline:deviation{%[1]s,tool=%[2]q,kpi="tool_errors"} > 0.5)))
-              or on () window:bot_baseline:observations{%[1]s,tool=%[2]q,kpi="tool_errors",window="1d"} > 0` $bot $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing={{ $window }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: 'A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $subject := printf `namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"` $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800` $subject | query }}{{ . | first | value | printf "%.0f" }}000{{ else }}now-1d{{ end }}&to=now
+            description: 'A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotToolErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-            summary: |-
-              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,tool=%[2]q,kpi="tool_errors"}
-              and (window:bot_baseline:deviation{%[1]s,tool=%[2]q,kpi="tool_errors"} > 1
-              or topk(1, window:bot_baseline:deviation{%[1]s,tool=%[2]q,kpi="tool_errors"} > 0.5)))
-              or on () window:bot_baseline:observations{%[1]s,tool=%[2]q,kpi="tool_errors",window="1d"} > 0` $bot $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,tool=%[2]q,window=%[3]q,kpi="tool_errors"}` $bot $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,tool=%[2]q,window=%[3]q,kpi="tool_errors"}` $bot $labels.tool $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-        # The tool error rate, if it is above 20% in a window that has enough calls to the tool.
-        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
-        - record: kpi:bot_rate:above_default_threshold
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[1h])))
-            / sum by (cluster, namespace, job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[1h]))) > 0.2
-            and sum by (cluster, namespace, job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[1h]))) >= 40
-          labels:
-            kpi: tool_errors
-        # The highest plausible rate in each window since the fixed threshold began to fire.
-        - record: window:bot_rate:upper_bound
-          expr: |-
-            (
-              window:bot_baseline:observed{kpi="tool_errors"}
-              + 4 * sqrt(window:bot_baseline:observed{kpi="tool_errors"} + 4)
-            )
-            / window:bot_baseline:observations{kpi="tool_errors"}
-            and on (cluster, namespace, job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"} > 0.9
-          labels:
-            kpi: tool_errors
-        # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and keeps firing until it is certainly below 15% or has stayed below the threshold for 7d.
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool }}Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} calls failed since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the tool error rate is higher than usual{{ end }}.'
+        # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and keeps firing until it is below 17%.
+        # The threshold does not apply to an incident that the rule above reports.
+        # A quiet night leaves the recent rate unchanged.
         - alert: BotToolErrorsHigh
           expr: |-
-            group by (cluster, namespace, job, bot, channel, tool) (
-              kpi:bot_rate:above_default_threshold{kpi="tool_errors"}
-              unless on (cluster, namespace, job, bot, channel, tool) present_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}[1h])
-              or ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}
-              and on (cluster, namespace, job, bot, channel, tool) window:bot_baseline:observations{kpi="tool_errors"} > 0
-              unless on (cluster, namespace, job, bot, channel, tool) window:bot_rate:upper_bound{kpi="tool_errors"} < 0.15
-              and on (cluster, namespace, job, bot, channel, tool) present_over_time(kpi:bot_rate:above_default_threshold{kpi="tool_errors"}[7d:10m])
-            )
+            sum by (cluster, namespace, job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[1h])))
+            / (sum by (cluster, namespace, job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[1h]))) >= 40) > 0.2
+            unless on (cluster, namespace, job, bot, channel, tool) bot_threshold_applies{kpi="tool_errors"} == 0
+            or max by (cluster, namespace, job, bot, channel, tool) (bot_recent_rate{kpi="tool_errors"}) > 0.17
+            and on (cluster, namespace, job, bot, channel, tool) last_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
           for: 10m
           keep_firing_for: 10m
           labels:
@@ -2342,10 +567,10 @@ spec:
             module: llm
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=1h&to=now
-            description: 'A high percentage of the calls to one tool fail.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-3h&var-smoothing=1h&to=now
+            description: 'A high percentage of the calls to one tool fail.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotToolErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate rose above 20%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_tool_calls_total{%[1]s,tool=%[2]q}[1h]))) > 0` $bot $labels.tool) }} In the last hour, {{ with query (printf `sum(max without (instance, pod) (increase(bot_tool_calls_total{%[1]s,tool=%[2]q,error!=""}[1h])))` $bot $labels.tool) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed.{{ end }}'
+            summary: 'Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 20%).'
     - name: bot-quality.alerts
       interval: 1m
       rules:
@@ -2353,14 +578,16 @@ spec:
         - alert: BotBlocksAboveLastWeek
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[1h])))
-            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[1h])))
-            > 2 * (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h)))
-            or 0 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_guardrail_checks_total)))
-            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[7d:1h] offset 1h))) + 0.05
-            unless 12 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[10m])))
-            < sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[1h])))
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[1h]))) >= 100
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[7d:1h] offset 1h))) >= 100
+            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[1h]))) >= 100)
+            > 2 * sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h))
+              or 0 * max without (instance, pod) (bot_guardrail_checks_total{result="blocked"})
+            )
+            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[7d:1h] offset 1h))) >= 100) + 0.05
+            unless sum by (cluster, namespace, job, bot, channel) (
+              2 * rate(bot_guardrail_checks_total{result="blocked"}[10m])
+              - rate(bot_guardrail_checks_total{result="blocked"}[1h])
+            ) < 0
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -2368,54 +595,24 @@ spec:
             severity: warning
             window: last week
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=1h&to=now
-            description: 'In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotBlocksAboveLastWeek{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-3h&var-smoothing=1h&to=now
+            description: 'In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotBlocksAboveLastWeek{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the guardrail block rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 2 times the rate of the previous week.'
-        # Fires if the average score has changed sharply in the last 1d, or has been lower for 4d.
+        # Fires if the average score is higher or lower than usual, unless LLM errors explain it.
+        # The gauge reaches 1 when neither chance nor an ordinary bad day explains that, and stays there until a recovery.
         - alert: BotEvaluationScoreDropped
-          expr: |-
-            sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[1d])))
-            / sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[1d])))
-            and (
-              abs(
-                sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[1d])))
-                / sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[1d])))
-                - sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[7d:1h] offset 1d)))
-                / (sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[7d:1h] offset 1d))) >= 50)
-              )
-              > sqrt(0.01 + 3.5 / (sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[1d]))) >= 50))
-              or sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[7d:1h] offset 4d)))
-              / (sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[7d:1h] offset 4d))) >= 50)
-              - sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[4d:1h])))
-              / (sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[4d:1h]))) >= 50) > 0.1
-              and sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[7d:1h] offset 4d)))
-              / (sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[7d:1h] offset 4d))) >= 50)
-              - sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[1d:1h])))
-              / (sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[1d:1h]))) >= 50) > 0.1
-              or sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[7d:1h] offset 4d)))
-              / (sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[7d:1h] offset 4d))) >= 50)
-              - sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[1d:1h])))
-              / (sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[1d:1h]))) >= 1) > 0.05
-              and on (cluster, namespace, job, bot, channel, evaluator) (
-                group without (cluster) (
-                  ALERTS{alertname="BotEvaluationScoreDropped",alertstate="firing"}
-                  unless on (cluster) last_over_time(bot_exporter_ready[1d])
-                )
-                and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
-                or ignoring (cluster) ALERTS{alertname="BotEvaluationScoreDropped",alertstate="firing"}
-              )
-            )
-          for: 1h
+          expr: max by (cluster, namespace, job, bot, channel, evaluator) (bot_baseline_deviation{kpi="evaluation_score"}) >= 1
           keep_firing_for: 10m
           labels:
+            baseline: learned
             module: quality
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=1d&to=now
-            description: 'The alert compares the last day with an earlier period of 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ $labels.bot }} on {{ $labels.channel }} changed, or the evaluator now scores them differently.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotEvaluationScoreDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $subject := printf `namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"` $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800` $subject | query }}{{ . | first | value | printf "%.0f" }}000{{ else }}now-1d{{ end }}&to=now
+            description: 'An evaluator (a person or program that scores the bot''s responses) gives clearly different scores than before. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses changed, or the evaluator now scores them differently.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To see what the affected chats share, run: bot-exporter why BotEvaluationScoreDropped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average score from evaluator {{ $labels.evaluator }} changed by more than 0.1, to {{ $value | printf "%.2f" }}.'
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator }}Evaluator {{ $labels.evaluator }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} scores averaged {{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s})) / sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.2f" }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s})) / sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.2f" }} is usual{{ else }}the average score is higher or lower than usual{{ end }}.'
     - name: bot-stream.alerts
       interval: 1m
       rules:
@@ -2430,7 +627,7 @@ spec:
             module: exporter
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=15m&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from=now-3h&var-smoothing=15m&to=now
             description: Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ $value | humanizeDuration }} for about 10% of events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 event delay was {{ $value | humanizeDuration }} in the last 15 minutes (threshold 15 minutes).'
@@ -2445,24 +642,28 @@ spec:
             module: exporter
             severity: critical
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: Messages are arriving on the NATS stream of job {{ $labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsAllRejected.md
             summary: 'Job {{ $labels.job }}: the exporter rejected all {{ $value | printf "%.0f" }} messages in the last 10 minutes, so no events are being counted.'
         # Fires if the rejection rate in the last 30m is above 10%.
         - alert: BotEventsRejectedHigh
           expr: |-
-            sum by (cluster, namespace, job, kind) (max without (instance, pod) (increase(bot_events_rejected_total[30m])))
-            / (sum by (cluster, namespace, job, kind) (max without (instance, pod) (increase(bot_events_total[30m])))
-            + sum by (cluster, namespace, job, kind) (max without (instance, pod) (increase(bot_events_rejected_total[30m])))) > 0.1
-            and sum by (cluster, namespace, job, kind) (max without (instance, pod) (increase(bot_events_rejected_total[30m]))) >= 10
+            (
+              sum by (cluster, namespace, job, kind) (max without (instance, pod) (increase(bot_events_rejected_total[30m])))
+              / (
+                sum by (cluster, namespace, job, kind) (max without (instance, pod) (increase(bot_events_total[30m])))
+                + sum by (cluster, namespace, job, kind) (max without (instance, pod) (increase(bot_events_rejected_total[30m])))
+              )
+              and sum by (cluster, namespace, job, kind) (max without (instance, pod) (increase(bot_events_rejected_total[30m]))) >= 10
+            ) > 0.1
           for: 5m
           labels:
             module: exporter
             severity: warning
             window: 30m
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=30m&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&var-smoothing=30m&to=now
             description: In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
             summary: 'Job {{ $labels.job }}, {{ with index $labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes (threshold 10%).'
@@ -2473,7 +674,7 @@ spec:
             module: exporter
             severity: critical
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
             summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
@@ -2484,7 +685,7 @@ spec:
             module: exporter
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
             summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
@@ -2495,7 +696,7 @@ spec:
             module: exporter
             severity: info
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: The number of updates to {{ $labels.metric }} that were counted under {{ $labels.label }}="__other__" in the last day is {{ $value | printf "%.0f" }}. Totals are still exact, but breakdowns by this label do not show the newest values.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
             summary: 'Job {{ $labels.job }}: label {{ $labels.label }} of {{ $labels.metric }} has reached its cardinality limit, so new values are counted as __other__.'
@@ -2520,7 +721,7 @@ spec:
             module: exporter
             severity: critical
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
             description: Prometheus is getting no metrics from any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}. The exporters may be down, restarting repeatedly or unreachable.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterDown.md
             summary: 'Prometheus cannot scrape any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}: KPIs are missing, and KPI alerts cannot fire.'
@@ -2532,7 +733,7 @@ spec:
             module: exporter
             severity: critical
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: Every exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterNotReady.md
             summary: 'No exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} has been ready for 10 minutes: KPIs are missing or not updating.'
@@ -2549,7 +750,7 @@ spec:
             module: exporter
             severity: critical
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
             description: Either Prometheus cannot scrape the receiver of job {{ $labels.job }}, or the receiver is failing to store any events in NATS.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
             summary: 'The receiver of job {{ $labels.job }} is not accepting events: events that bots send over HTTP are missing from the KPIs.'
@@ -2562,23 +763,27 @@ spec:
             severity: warning
             state: low_storage
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space and restart the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the embedded NATS server has used {{ $value | printf "%.2g" | humanizePercentage }} of its storage, and rejects new events when it is full.'
         # Fires if at least one of the configured partitions has no ready exporter.
         - alert: BotPartitionMissing
           expr: |-
-            group by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m])
-            == on (job) group_left () max by (job) (last_over_time(bot_exporter_partitions[5m])))
-            * on (job) group_left () (max by (job) (last_over_time(bot_exporter_partitions[5m]))
-            - sum by (job) (max by (job, partition) (last_over_time(bot_exporter_ready[5m]))) > 0)
+            group by (cluster, namespace, job) (
+              last_over_time(bot_exporter_partitions[5m])
+              == on (job) group_left () max by (job) (last_over_time(bot_exporter_partitions[5m]))
+            )
+            * on (job) group_left () (
+              max by (job) (last_over_time(bot_exporter_partitions[5m]))
+              - sum by (job) (max by (job, partition) (last_over_time(bot_exporter_ready[5m]))) > 0
+            )
           for: 10m
           labels:
             module: exporter
             severity: critical
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: The events of job {{ $labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionMissing.md
             summary: 'Job {{ $labels.job }}: no exporter is ready for {{ $value }} of its partitions, so KPIs are too low.'
@@ -2589,14 +794,16 @@ spec:
             > min by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
             or max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
             > count by (cluster, namespace, job) (max by (cluster, namespace, job, partition) (last_over_time(bot_exporter_partitions[5m])))
-            > on (job) group_left () min by (job) (max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
-            > count by (cluster, namespace, job) (max by (cluster, namespace, job, partition) (last_over_time(bot_exporter_partitions[5m]))))
+            > on (job) group_left () min by (job) (
+              max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
+              > count by (cluster, namespace, job) (max by (cluster, namespace, job, partition) (last_over_time(bot_exporter_partitions[5m])))
+            )
           for: 10m
           labels:
             module: exporter
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: The exporters of job {{ $labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionsMixed.md
             summary: 'Job {{ $labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.'
@@ -2607,7 +814,7 @@ spec:
             module: exporter
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: Each event is still counted once, but a user or chat with events in two partitions is counted twice. Either the subject mappings of the NATS servers do not match --partition, or an event's subject contains the wrong bot or channel.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMisplaced.md
             summary: 'Job {{ $labels.job }}: events arrived in the wrong partition (about {{ $value | printf "%.0f" }} in the last hour), so users may be counted twice.'
@@ -2619,7 +826,7 @@ spec:
             module: exporter
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: Job {{ $labels.job }} has {{ $value }} targets that appear to count the same stream. To count each event once, add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedTwice.md
             summary: 'Job {{ $labels.job }}: dashboards and alerts are adding up {{ $value }} replicas, so KPIs are too high.'
@@ -2632,7 +839,7 @@ spec:
             module: exporter
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: In the last day, exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedAnew.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} lost its saved counters and recounted the stream: totals that span the restart may be far too high.'
@@ -2644,7 +851,7 @@ spec:
             module: exporter
             severity: critical
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: The stream differs from the checkpoint (the saved counters and stream position) in the field "{{ $labels.field }}". The exporter serves no KPIs until you resolve the mismatch as described in the runbook.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamIdentityBroken.md
             summary: 'Job {{ $labels.job }}: the NATS stream does not match the exporter''s checkpoint, so the exporter has stopped counting events.'
@@ -2655,7 +862,7 @@ spec:
             module: exporter
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: The usual cause is a power failure. The number includes only messages that the exporter had already counted, and they remain in the KPIs. An unknown number of unread messages may also be lost, and their events will never be counted.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerLostMessages.md
             summary: 'Job {{ $labels.job }}: the NATS server lost its newest messages (about {{ $value | printf "%.0f" }} in the last hour), so KPIs may be too low.'
@@ -2669,7 +876,7 @@ spec:
             module: exporter
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: The exporter has not yet processed all messages in the stream. The threshold is a backlog of 10000 messages, or any backlog if the exporter has made no progress for 15 minutes.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterLagging.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is behind the NATS stream (message backlog {{ $value | humanize }}): KPIs are out of date.'
@@ -2681,21 +888,25 @@ spec:
             module: exporter
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: The exporter is not saving its counters to disk. After a crash, it would have to reprocess all messages since the last checkpoint. That works only if the stream still contains those messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCheckpointStale.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the last checkpoint is {{ $value | humanizeDuration }} old (threshold 5 minutes).'
         # Fires if replicas report different hashes of their state at the same position in the stream.
         - alert: BotReplicasDiverged
           expr: |-
-            min by (cluster, namespace, job, basis) (bot_exporter_state_digest_sequence
-            and on (job, basis, slot) (stddev by (job, basis, slot) (bot_exporter_state_digest) > 0
-            and stddev by (job, basis, slot) (bot_exporter_state_digest_sequence) == 0))
+            min by (cluster, namespace, job, basis) (
+              bot_exporter_state_digest_sequence
+              and on (job, basis, slot) (
+                stddev by (job, basis, slot) (bot_exporter_state_digest) > 0
+                and stddev by (job, basis, slot) (bot_exporter_state_digest_sequence) == 0
+              )
+            )
           labels:
             module: exporter
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: Replicas of job {{ $labels.job }} had different states after processing stream message {{ $value }}. Their states should be identical, because they use the same stream, configuration and pseudonymization key.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReplicasDiverged.md
             summary: 'Job {{ $labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.'
@@ -2707,7 +918,7 @@ spec:
             module: exporter
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: The exporter could not read or apply its configuration file, and is still using the previous configuration. Fix the file before the exporter restarts.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotConfigReloadFailed.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} failed to reload its configuration file: the next restart may fail.'
@@ -2719,7 +930,7 @@ spec:
             module: exporter
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: One of the two clocks is wrong. The exporter uses the NATS server's timestamps to place events in time, so event times may be wrong.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: its clock and the NATS server''s clock differ by {{ $value | humanizeDuration }} (threshold 1 minute).'
@@ -2731,7 +942,7 @@ spec:
             severity: warning
             state: stalled
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: NATS stored messages with future timestamps before its clock was corrected. Until real time reaches {{ $value | humanizeTimestamp }}, the exporter does not close chats, start a new day, or remove users from rolling windows. Message totals still update.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: no chats will close until {{ $value | humanizeTimestamp }}, because the NATS server''s clock was ahead.'
@@ -2743,7 +954,7 @@ spec:
             module: exporter
             severity: critical
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: The exporter looks healthy, but there is a problem with the "{{ $labels.setting }}" setting of its NATS stream. The runbook explains how to check this setting.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamUnread.md
             summary: 'Job {{ $labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low or not updating.'
@@ -2755,7 +966,7 @@ spec:
             module: exporter
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other label values together as __other__.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the KPI metrics use {{ $value | printf "%.2g" | humanizePercentage }} of the series limit (threshold 90%).'
@@ -2768,7 +979,7 @@ spec:
             severity: warning
             state: no_classic_histograms
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
             description: 'Prometheus probably scrapes only native histograms. Add always_scrape_classic_histograms: true to the scrape job. In Prometheus 2, the setting is scrape_classic_histograms.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
             summary: 'Job {{ $labels.job }}: Prometheus stores no classic histograms, so BotSilent and other alerts cannot fire.'
@@ -2783,21 +994,23 @@ spec:
             module: exporter
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
             description: The receivers of job {{ $labels.job }} have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span stream deletes these spans before they are processed, their chats are lost.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLagging.md
             summary: 'Job {{ $labels.job }}: the oldest unprocessed span is {{ $value | humanizeDuration }} old (threshold 2 minutes), so chats from traces are counted late.'
         # Fires if a job's receivers lost more than 0 spans in the last 1h.
         - alert: BotReceiverLostSpans
           expr: |-
-            sum by (cluster, namespace, job) (sum without (reason) (last_over_time(bot_exporter_receive_lost_spans_total[1h])) > 0
-            and last_over_time(process_start_time_seconds[1h]) > time() - 3600
-            or sum without (reason) (increase(bot_exporter_receive_lost_spans_total[1h]))) > 0
+            sum by (cluster, namespace, job) (
+              sum without (reason) (last_over_time(bot_exporter_receive_lost_spans_total[1h])) > 0
+              and last_over_time(process_start_time_seconds[1h]) > time() - 3600
+              or sum without (reason) (increase(bot_exporter_receive_lost_spans_total[1h]))
+            ) > 0
           labels:
             module: exporter
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-exporter?from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
             description: The receivers of job {{ $labels.job }} lost messages from the span stream (about {{ $value | printf "%.0f" }} in the last hour). Each message can hold several spans. The KPIs for this period will stay too low.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLostSpans.md
             summary: 'Job {{ $labels.job }}: accepted spans were lost, so chats from traces are missing from the KPIs.'

@@ -1,0 +1,54 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+)
+
+// Template pipelines that format a number.
+const (
+	percentFormat = `printf "%.2g" | humanizePercentage`
+	countFormat   = `printf "%.0f"`
+	countWithVerb = `printf "%.0f are" | reReplaceAll "^1 are" "1 is"`
+	averageFormat = `printf "%.2f"`
+)
+
+// facts returns a template for a summary such as "Bot shop on web: 41 of 120 chats had a handover since Jan 20 10:05 UTC,
+// where 15 are usual." It names only the problem if its queries have no result, as in Grafana.
+func (i incidentAlert) facts(b *builder) string {
+	scope := printfScope(b.scope)
+	total := func(d *metric.Def) promql.Expr { return scope.Of(d).Now().Sum() }
+	value := func(e promql.Expr, format string) string {
+		return "{{ " + subjectQuery(e) + " | query | first | value | " + format + " }}"
+	}
+	observations := total(collectors.IncidentObservations)
+	observed := total(collectors.IncidentObserved)
+	expected := total(collectors.IncidentExpected)
+
+	sample := value(observations, countFormat) + " " + i.sample
+	const since = `since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC`
+	text := fmt.Sprintf("%s of %s %s, where %s usual", value(observed, countFormat), sample, since, value(expected, countWithVerb))
+	if i.baseline.Scale != baseline.Rate {
+		text = fmt.Sprintf("%s averaged %s %s, where %s is usual",
+			sample, value(observed.Div(observations), averageFormat), since, value(expected.Div(observations), averageFormat))
+	}
+	subject := declareSubject(b.perBot(i.baseline.Per...), i.matchers()...)
+	return subject + i.prefix + withQuery(incidentStart(scope)) + text + "{{ else }}" + i.problem + "{{ end }}."
+}
+
+// linkStart returns a template for the start of the dashboard link's time range, which is shortly before the incident began.
+func (i incidentAlert) linkStart(b *builder, otherwise Duration) string {
+	start := incidentStart(printfScope(b.scope)).Sub(promql.Number(IncidentRange.seconds()))
+	labels := slices.DeleteFunc(b.perBot(i.baseline.Per...), isCluster) // a dashboard shows all clusters together
+	subject := declareSubject(labels, i.matchers()...)
+	return subject + withQuery(start) + wholeResultTemplate + "000{{ else }}now-" + otherwise.String() + "{{ end }}"
+}
+
+func incidentStart(scope promql.Scope) promql.Expr {
+	return scope.Of(collectors.IncidentStart).Each().Where(">", 0).Min()
+}
