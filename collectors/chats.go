@@ -118,7 +118,7 @@ var (
 var (
 	FallbackBaseline = &Baseline{
 		Spec: baseline.Spec{
-			Name: "fallback", Scale: baseline.Rate, Tests: onlyWorse, Causes: llmOutage, Aftermath: time.Hour,
+			Name: "fallback", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Causes: llmOutage, Aftermath: time.Hour,
 			Threshold: baseline.Threshold{Value: 0.2, Window: time.Hour, Exempts: baseline.FewChats},
 		},
 		Measures: []Measure{{KPI: FallbackRate}},
@@ -126,7 +126,7 @@ var (
 	}
 	AbandonmentBaseline = &Baseline{
 		Spec: baseline.Spec{
-			Name: "abandonment", Scale: baseline.Rate, Tests: onlyWorse, Causes: llmOutage, Aftermath: time.Hour,
+			Name: "abandonment", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Causes: llmOutage, Aftermath: time.Hour,
 			Threshold: baseline.Threshold{Value: 0.3, Window: 6 * time.Hour},
 		},
 		Measures: []Measure{{KPI: AbandonedChats}},

@@ -67,7 +67,7 @@ var (
 // detects hallucinations.
 var EvaluationBaseline = &Baseline{
 	Spec: baseline.Spec{
-		Name: "evaluation_score", Scale: baseline.Score, Tests: []baseline.Test{baseline.Worse, baseline.Better},
+		Name: "evaluation_score", Scale: baseline.Score, Tests: []baseline.Test{baseline.Worse, baseline.Better}, Margin: 0.25,
 		Causes: llmOutage, Aftermath: time.Hour,
 	},
 	Per: []metric.Label{Evaluator}, GaugesOnly: true,

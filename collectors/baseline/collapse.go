@@ -1,29 +1,54 @@
 package baseline
 
-// watchCollapse looks for a rate that has fallen to almost zero. The lowest plausible number of failures for the
-// latest observations takes the place of their tolerance.
-func (d *detector) watchCollapse(latest *evidence) {
+import "math"
+
+const (
+	// collapseShare is the share of the lowest plausible number of failures below which they have collapsed. A real
+	// improvement rarely comes close to it.
+	collapseShare = 0.1
+	// maxPlausibleRate limits that number, because a bot that is usually bad may be fixed at any time.
+	maxPlausibleRate = 0.2
+	// collapseLimit is the number of missing failures that opens an incident, and of returned failures that closes it.
+	collapseLimit = 4
+)
+
+// watchCollapse looks for a rate that has fallen to almost zero. The argument floor is the lowest usual rate.
+func (d *detector) watchCollapse(latest evidence, floor float64) {
 	minute := latest.since
-	if d.incident.isOpen() && d.incident.hasResumed(latest) {
+	latest.tolerance = latest.count * min(floor, maxPlausibleRate) // this test uses the field for the plausible failures
+	if d.incident.isOpen() && d.incident.hasResumed(&latest) {
 		d.close(minute)
 		return
 	}
-	r := &d.runs[0]
-	r.add(latest)
-	shortfall := T.Fall*r.tolerance - r.observed
-	if shortfall <= 0 {
-		*r = run{}
+	current, earlier := &d.runs[0].evidence, &d.runs[1].evidence
+	current.add(&latest)
+	// A rate that has settled on a lower level must collapse from that level.
+	level := min(2*(earlier.observed+1)/(earlier.tolerance+1), 1)
+	missing := collapseShare*level*current.tolerance - current.observed
+	if missing <= 0 {
+		earlier.fade(current)
+		*current = evidence{}
 	}
-	d.report(minute, max(shortfall, 0)/T.FallH, &r.evidence)
+	lasted := min(float64(minute-current.since)/minutesPerHour, 1) // a busy bot can afford to wait
+	d.report(minute, lasted*max(missing, 0)/collapseLimit, current)
+}
+
+// fade adds the failures of later observations, and gradually forgets the earlier ones.
+func (e *evidence) fade(later *evidence) {
+	const memory = 60 // plausible failures
+	kept := math.Exp(-later.tolerance / memory)
+	e.observed = kept*e.observed + later.observed
+	e.tolerance = kept*e.tolerance + later.tolerance
 }
 
 // hasResumed reports whether the failures have returned, or their absence has become usual.
 func (in *incident) hasResumed(latest *evidence) bool {
 	r := &in.recovery
 	r.add(latest)
-	lead := r.observed - 2*T.Fall*r.tolerance
-	if lead < 0 {
+	returned := r.observed - 2*collapseShare*r.tolerance
+	if returned < 0 {
 		in.relapse()
 	}
-	return lead > T.FallH
+	isUsual := r.span > maxIdle
+	return returned > collapseLimit || isUsual
 }

@@ -80,19 +80,21 @@ func (d *detector) visit(integer func(*int64), float func(*float64)) {
 	in.visit(integer, float)
 	in.recovery.visit(integer, float)
 	float(&in.peak)
-	var explained int64
-	if in.explained {
-		explained = 1
+	integer(&in.opened)
+	integer(&in.closed)
+	for _, flag := range []*bool{&in.explained, &in.hasReturned} {
+		var v int64
+		if *flag {
+			v = 1
+		}
+		integer(&v)
+		*flag = v != 0
 	}
-	for _, v := range []*int64{&in.opened, &in.closed, &explained} {
-		integer(v)
-	}
-	in.explained = explained != 0
 }
 
 func (e *evidence) visit(integer func(*int64), float func(*float64)) {
 	integer(&e.since)
-	for _, v := range []*float64{&e.count, &e.observed, &e.expected, &e.variance, &e.tolerance} {
+	for _, v := range []*float64{&e.span, &e.count, &e.observed, &e.expected, &e.variance, &e.tolerance} {
 		float(v)
 	}
 }

@@ -9,7 +9,7 @@
 //
 //   - CUSUM tests with three reference values propose when a change began, and a generalized likelihood
 //     ratio test decides whether it is an incident. See shift.go.
-//   - A second CUSUM test, in the opposite direction, ends the incident.
+//   - A second CUSUM test, in the opposite direction, ends the incident. See recovery.go.
 //   - A Poisson CUSUM test finds a rate that has fallen to almost zero. See collapse.go.
 //
 // [Subject.Recent] estimates the current level of a KPI by Lepski's method.

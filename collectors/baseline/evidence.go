@@ -1,9 +1,12 @@
 package baseline
 
+import "math"
+
 // evidence holds consecutive observations, together with what was usual for them. Each observation is on a scale
 // from 0 to 1, on which a detector looks for higher values.
 type evidence struct {
-	since     int64 // minute of the first observation
+	since     int64   // minute of the first observation
+	span      float64 // minutes from the observation before the first until the last
 	count     float64
 	observed  float64
 	expected  float64
@@ -18,6 +21,7 @@ func (e *evidence) add(later *evidence) {
 	if e.isEmpty() {
 		e.since = later.since
 	}
+	e.span += later.span
 	e.count += later.count
 	e.observed += later.observed
 	e.expected += later.expected
@@ -36,3 +40,23 @@ func (e evidence) mirrored() evidence {
 	e.expected = e.count - e.expected
 	return e
 }
+
+// usualRate returns the expected value of an average observation, which is never certain to be 0 or 1.
+func (e *evidence) usualRate() float64 {
+	return min(max(e.expected/e.count, minVariance), 1-minVariance)
+}
+
+// effectiveCount returns the number of independent failures and successes whose rate is as precise as the rate of these
+// observations, if their total has the given variance.
+func (e *evidence) effectiveCount(variance float64) float64 {
+	usual := e.usualRate()
+	return square(e.count) * usual * (1 - usual) / variance
+}
+
+// divergence returns the Kullback-Leibler divergence of a rate from the rate of a hypothesis.
+func divergence(seen, hypothesis float64) float64 {
+	return seen*math.Log(seen/hypothesis) + (1-seen)*math.Log((1-seen)/(1-hypothesis))
+}
+
+// clampRate keeps the logarithms of a rate and of its complement finite.
+func clampRate(rate float64) float64 { return min(max(rate, 0.0001), 0.9999) }

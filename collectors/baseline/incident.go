@@ -7,6 +7,7 @@ type incident struct {
 	peak     float64  // the highest deviation so far, which is at least 1
 
 	opened, closed int64 // minutes; closed is 0 while the incident is open
+	hasReturned    bool  // it opened soon after the previous incident had closed
 	explained      bool  // an incident of another KPI is the likely cause
 }
 
@@ -45,7 +46,8 @@ func (d *detector) report(minute int64, deviation float64, from *evidence) {
 	case d.incident.isOpen():
 		d.incident.peak = max(d.incident.peak, deviation)
 	case deviation >= 1:
-		d.incident = incident{evidence: *from, peak: deviation, opened: minute}
+		hasReturned := d.incident.wasOpenSince(minute - 2*minutesPerDay)
+		d.incident = incident{evidence: *from, peak: deviation, opened: minute, hasReturned: hasReturned}
 	}
 }
 

@@ -110,26 +110,26 @@ func (s *Subject) judge() (opened bool) {
 	minute := minuteOf(s.last)
 	latest := s.spec.Scale.compare(observed, usual)
 	latest.since = minute
+	latest.span = float64(min(max(minute-s.judged, 1), minutesPerDay))
 
-	var overdue [2]float64
+	var late overdue
 	if s.spec.Lags {
-		overdue[0] = s.overdue * math.Exp(-float64(minute-1-s.judged)/T.Lag)
-		overdue[1] = overdue[0]*math.Exp(-1/T.Lag) + latest.expected
-		s.overdue = overdue[1]
+		const meanLag = 10.0 // minutes
+		late.before = s.overdue * math.Exp(-float64(minute-1-s.judged)/meanLag)
+		late.after = late.before*math.Exp(-1/meanLag) + latest.expected
+		s.overdue = late.after
 	}
 	s.judged = minute
 
 	for i, test := range s.spec.Tests {
 		switch test {
 		case Worse:
-			s.detectors[i].watchShift(&latest, overdue, s.spec.Margin)
+			s.detectors[i].watchShift(&latest, late, s.spec.Margin)
 		case Better:
 			mirrored := latest.mirrored()
-			s.detectors[i].watchShift(&mirrored, overdue, s.spec.Margin)
+			s.detectors[i].watchShift(&mirrored, late, s.spec.Margin)
 		case Collapse:
-			low := latest
-			low.tolerance = latest.count * usual.floor
-			s.detectors[i].watchCollapse(&low)
+			s.detectors[i].watchCollapse(latest, usual.floor)
 		}
 		opened = opened || s.detectors[i].incident.opened == minute
 	}
