@@ -77,14 +77,15 @@ func newChatMetrics(a *activity) *chatMetrics {
 	m := &chatMetrics{
 		started: a.counter(`bot_chats_started_total`),
 		turns: shared(`bot_messages_total{sender="user"}`, `bot_messages_total{sender="bot"}`, `bot_response_seconds_count{sender="bot"}`,
-			`bot_response_seconds_bucket{sender="bot",le="60.0"}`, `bot_response_seconds_bucket{sender="bot",le="+Inf"}`),
+			`bot_response_seconds_bucket{sender="bot",le="60.0"}`, `bot_response_seconds_bucket{sender="bot",le="+Inf"}`,
+			`bot_questions_total`),
 		fastAnswers: a.counter(`bot_response_seconds_bucket{sender="bot",le="5.0"}`),
 		cost:        a.counter(`bot_llm_cost_total{currency="USD"}`),
 		handovers:   shared(`bot_handover_chats_total`, `bot_handover_requests_total{via="takeover"}`),
 		accepted:    a.counter(`bot_handover_wait_seconds_count`),
 		surveys:     a.counter(`bot_csat_offered_total`),
 		ratings:     a.counter(`bot_csat_score_count`),
-		points:      a.counter(`bot_csat_score_sum`),
+		points:      shared(`bot_csat_score_sum`, `bot_csat_points`),
 		outcomes:    byOutcome("bot_chats_outcome_total", ""),
 		llm: failureRate{
 			good:     a.counter(`bot_llm_calls_total`),

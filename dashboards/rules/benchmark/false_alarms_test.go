@@ -25,7 +25,7 @@ type healthyBot struct {
 
 // The fixed thresholds are targets that a random bot can miss, so only the learned rules have a goal.
 func TestRandomBotsRaiseAtMostOneFalseAlarmInThreeMonths(t *testing.T) {
-	const count = 20
+	const count = 40
 	newHealthyBot := func(number int) healthyBot { return newRandomBot(number, count) }
 	countFalseAlarms(t, count, newHealthyBot, func(learned, _ float64) {
 		publish(t, fmt.Sprintf("%.1f false alarms per bot in three months", learned))

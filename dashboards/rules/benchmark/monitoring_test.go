@@ -14,7 +14,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
@@ -32,8 +31,8 @@ func (c counter) add(minute int, amount float64) {
 
 // A subject is something whose usual value the exporter learns.
 type subject struct {
-	kpi                    *collectors.Baseline
-	tool, segment, outcome string
+	kpi                               *collectors.Baseline
+	tool, segment, outcome, evaluator string
 }
 
 // observations holds the input of a subject's profile.
@@ -97,14 +96,14 @@ func (m monitoring) evaluate(t *testing.T, history promtest.History, p period) *
 func (m monitoring) scrape(t *testing.T, channels ...*activity) promtest.History {
 	ready := labels.FromStrings("__name__", "bot_exporter_ready", "job", "bot-exporter")
 	history := promtest.History{m.series(ready, period{0, channels[0].minutes}, func(int) float64 { return 1 })}
+	var e exporter
 	for i, a := range channels {
 		name := []string{"web", "app", "whatsapp", "voice"}[i]
 		channel := labels.FromStrings("job", "bot-exporter", "bot", "shop", "channel", name)
 		history = append(history, m.scrapeCounters(t, channel, a)...)
-		for s, observed := range a.subjects {
-			history = append(history, m.scrapeBaseline(channel, s, observed)...)
-		}
+		e.addChannel(channel, a)
 	}
+	history = append(history, m.scrapeGauges(&e, channels[0].minutes)...)
 	slices.SortFunc(history, func(a, b promql.Series) int { return labels.Compare(a.Metric, b.Metric) })
 	return history
 }
@@ -132,30 +131,22 @@ func (m monitoring) scrapeCounters(t *testing.T, channel labels.Labels, a *activ
 	return history
 }
 
-func (m monitoring) scrapeBaseline(channel labels.Labels, s subject, observed observations) promtest.History {
-	builder := labels.NewBuilder(channel).Set("kpi", s.kpi.Name).Set("tool", s.tool).Set("segment", s.segment).Set("outcome", s.outcome)
-	if !m.rules.Reads(builder.Set("__name__", collectors.BaselineExpected.Name).Labels()) {
-		return nil
-	}
-	profile := baseline.NewProfile(s.kpi.Scale)
-	totals := make([]baseline.Totals, len(observed.count))
-	for minute := range totals {
-		totals[minute] = profile.Totals()
-		count, sum := uint32(observed.count[minute]), uint32(observed.sum[minute])
-		if count > 0 || sum > 0 {
-			profile.Observe(timeOf(minute).UnixNano(), count, sum)
+func (m monitoring) scrapeGauges(e *exporter, minutes int) (history promtest.History) {
+	gauges := slices.DeleteFunc(e.gauges, func(g gauge) bool { return !m.rules.Reads(g.labels) })
+	values := make([][]float64, len(gauges))
+	for minute := range minutes {
+		if minute%m.scrapeInterval == 0 {
+			now := timeOf(minute).UnixNano()
+			for i, g := range gauges {
+				values[i] = append(values[i], g.value(now))
+			}
 		}
+		e.count(minute)
 	}
-	series := func(name string, valueAt func(int) float64) promql.Series {
-		return m.series(builder.Set("__name__", name).Labels(), period{0, len(totals)}, valueAt)
+	for i, g := range gauges {
+		history = append(history, m.series(g.labels, period{0, minutes}, func(minute int) float64 { return values[i][minute/m.scrapeInterval] }))
 	}
-	return promtest.History{
-		series(collectors.BaselineObservations.Name, func(minute int) float64 { return totals[minute].Observations }),
-		series(collectors.BaselineObserved.Name, func(minute int) float64 { return totals[minute].Observed }),
-		series(collectors.BaselineExpected.Name, func(minute int) float64 { return totals[minute].Expected }),
-		series(collectors.BaselineVariance.Name, func(minute int) float64 { return totals[minute].Variance }),
-		series(collectors.BaselineTolerance.Name, func(minute int) float64 { return totals[minute].Tolerance }),
-	}
+	return history
 }
 
 func (m monitoring) series(metric labels.Labels, exists period, valueAt func(minute int) float64) promql.Series {

@@ -64,7 +64,7 @@ func randomSources(random *rand.Rand, handoverShare, csat float64) []source {
 	for i := range sources {
 		s := &sources[i]
 		switch s.kpi() {
-		case nil:
+		case nil, collectors.EvaluationBaseline:
 		case handoverBaseline:
 			s.shares = rate(handoverShare)
 		case collectors.CSATBaseline:

@@ -37,6 +37,7 @@ var (
 	csat42          = scores{0.05, 0.05, 0.11, 0.23, 0.56}
 	csat38          = scores{0.12, 0.08, 0.13, 0.22, 0.45}
 	csat38Polarized = scores{0.24, 0.03, 0.03, 0.09, 0.61}
+	csat36          = scores{0.16, 0.09, 0.13, 0.21, 0.41}
 	csat33          = scores{0.24, 0.09, 0.13, 0.21, 0.33}
 	csat30          = scores{0.28, 0.13, 0.16, 0.17, 0.26}
 	csat23          = scores{0.48, 0.14, 0.12, 0.12, 0.14}
@@ -153,6 +154,13 @@ var furtherSituations = []situation{
 		incident: lasting(tuesday, 2*day), fault: handoverRate(0.45), within: delays{3 * hour, hour}, maxNotifications: 2, resolvesWithin: day},
 	{name: "two-days-csat", alerts: csatAlerts, watched: days(14, 20),
 		incident: lasting(tuesday, 2*day), fault: rated(csat30), within: delays{8 * hour, 3 * hour}, maxNotifications: 2, resolvesWithin: day},
+	// A partial fix may resolve the alert once.
+	{name: "partial-fix-handover", alerts: handoverAlert, changes: with(during(lasting(tuesday, 6*day), handoverRate(0.24))),
+		incident: lasting(tuesday, 6*day), fault: during(workday, handoverRate(0.45)), watched: days(15, 23),
+		within: delays{3 * hour, hour}, maxNotifications: 4, maxEarly: 1, firesAtEnd: true},
+	{name: "partial-fix-csat", alerts: "CSATDropped", changes: with(during(lasting(tuesday, 9*day), rated(csat36))),
+		incident: lasting(tuesday, 9*day), fault: during(workday, rated(csat23)), watched: days(15, 26),
+		within: delays{8 * hour, 3 * hour}, maxNotifications: 4, maxEarly: 1, firesAtEnd: true},
 	// With the LLM errors, 19% of the answers are fallbacks. The fixed threshold may fire, but it must not flap.
 	{name: "usual-fallbacks-19", alerts: "Fallback", changes: with(fallbackRate(0.182)), watched: oneWeek,
 		incident: oneWeek, fault: fallbackRate(0.182), within: delays{never, never}, maxNotifications: 2, maxEarly: 1},

@@ -68,7 +68,7 @@ var (
 	userMessages = source{3, []float64{0.02, 0.18, 0.8}, 2, merge(
 		histogram("bot_response_seconds", `sender="bot"`, 20, 4, 0.8),
 		histogram("bot_event_delay_seconds", "", 0.05, 0.05, 0.05),
-		increments{`bot_messages_total{sender="user"}`: {1, 1, 1}},
+		increments{`bot_messages_total{sender="user"}`: {1, 1, 1}, `bot_questions_total`: {1, 1, 1}},
 	), nil}
 	// The first outcome is a request that no human agent answers, so the histogram does not count it.
 	handoverRequests = source{0.11, []float64{0.1, 0.05, 0.25, 0.6}, 2, merge(
@@ -88,7 +88,7 @@ var (
 	evaluations = source{0.5, rate(0.15), 1, increments{
 		`bot_evaluation_score_sum{evaluator="correct"}`:   {0, 1},
 		`bot_evaluation_score_count{evaluator="correct"}`: {1, 1},
-	}, nil}
+	}, subjects{{kpi: collectors.EvaluationBaseline, evaluator: "correct"}: {0, 100}}}
 
 	// botSources has all sources except the segments.
 	botSources = []source{handovers, closedChats, botMessages, feedback, ratings, llmCalls, toolCalls, userMessages,
