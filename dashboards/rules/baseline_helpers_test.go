@@ -58,9 +58,6 @@ func learn(scale baseline.Scale, subject *labels.Builder, counts, sums []promql.
 			list[k].Floats = append(list[k].Floats, promql.FPoint{T: point.T, F: total})
 		}
 	}
-	if s := profile.Totals(); subject.Get("segment") != "" && s.Observed <= spareSegmentChats {
-		return nil // it cannot fire, and evaluating hundreds of such segments is slow
-	}
 	return list
 }
 

@@ -39,7 +39,7 @@ func TestEveryAlertKeepsTheInstallationLabels(t *testing.T) {
 			got := slices.DeleteFunc([]string{"cluster", "env", "namespace"}, func(l string) bool { return !slices.Contains(a.Expr.Labels(), l) })
 			assert.Equal(t, want, strings.Join(got, " "), "%s with %s", a.uid(), config)
 			if want != "" && !slices.Contains(acrossTheJob, a.Name) {
-				assert.NotContains(t, fmt.Sprint(a.expr, a.stateful, a.records), " (job", "%s combines installations", a.uid())
+				assert.NotContains(t, a.expr, " (job", "%s combines installations", a.uid())
 			}
 		}
 		records, _, err := Rules(cfg)

@@ -55,13 +55,7 @@ func TestREADMECommandMergesAllRulesIntoOneFile(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, text, 0o600))
 	list, alerts, err := Rules(Defaults())
 	require.NoError(t, err)
-	ownRecords := map[string]bool{}
-	for _, a := range alerts {
-		for _, r := range a.records {
-			ownRecords[fmt.Sprint(r.Record, r.Labels)] = true
-		}
-	}
-	require.Contains(t, lint(t, file), fmt.Sprintf("SUCCESS: %d rules found", len(list)+len(alerts)+len(ownRecords)))
+	require.Contains(t, lint(t, file), fmt.Sprintf("SUCCESS: %d rules found", len(list)+len(alerts)))
 }
 
 // Bot names may contain any text, including template syntax, and must work in combination with the

@@ -27,12 +27,6 @@ func definitions(t *testing.T, cfg Config) (lines []string) {
 		r := a.prometheusRule(cfg)
 		uid := a.uid()
 		add("%s: %s", uid, r.Expr)
-		if a.stateful != "" {
-			add("%s without state: %s", uid, a.expr)
-		}
-		for _, record := range a.records {
-			add("%s %v: %s", record.Record, record.Labels, record.Expr)
-		}
 		add("%s: %s %v, for %q, keeps firing %q, slow %v, on error %s",
 			uid, r.Alert, r.Labels, r.For, r.KeepFiringFor, a.Slow, a.grafanaRule(cfg).ExecErrState)
 		add("%s fires if %s", uid, a.Threshold)

@@ -138,7 +138,7 @@ func TestAlertsAreShortAndReadRawMetrics(t *testing.T) {
 	alerts, err := documentedRules(cfg)
 	require.NoError(t, err)
 	for _, a := range alerts {
-		assert.LessOrEqual(t, len(cmp.Or(a.stateful, a.expr)), cmp.Or(longer[a.Name], 900), a.uid())
+		assert.LessOrEqual(t, len(a.expr), cmp.Or(longer[a.Name], 900), a.uid())
 		require.NotRegexp(t, ":bot_|ALERTS", a.expr, a.Name)
 	}
 	files, err := defaultFiles()
