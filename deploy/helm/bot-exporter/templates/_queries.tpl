@@ -16,7 +16,7 @@ Only increases and deltas need this. For a current value, the maximum is already
 {{- $v := .context.Values }}
 {{- $addressesAreReplicas := or (gt (int $v.replicas) 1) $v.serviceMonitor.enabled $v.podMonitor.enabled }}
 {{- $instances := ternary ".*" "[a-zA-Z].*" (not (empty $addressesAreReplicas)) }}
-{{- $labeled := printf `label_replace(label_replace(${2}, "bot_replica", "$$1", "instance", "(%s)"), "bot_replica", "", "pod", ".+")` $instances }}
-{{- $adapted := printf "${1} without (bot_replica, pod) (sum without (instance) (%s))" $labeled | replace `"` .quote }}
-{{- regexReplaceAll `(max|avg) without \(instance, pod\) \(((?:increase|delta)\((?:[^()]|\([^()]*\))*\))\)` .text $adapted }}
+{{- $labeled := printf `label_replace(label_replace(${1}, "bot_replica", "$$1", "instance", "(%s)"), "bot_replica", "", "pod", ".+")` $instances }}
+{{- $adapted := printf "max without (bot_replica, pod) (sum without (instance) (%s))" $labeled | replace `"` .quote }}
+{{- regexReplaceAll `max without \(instance, pod\) \(((?:increase|delta)\((?:[^()]|\([^()]*\))*\))\)` .text $adapted }}
 {{- end }}

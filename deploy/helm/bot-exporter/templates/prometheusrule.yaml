@@ -8,10 +8,7 @@
 "kubectl apply" fails for objects larger than 256 KiB. */}}
 {{- $firstOptional := regexFind `(?m)^ +- name: bot-totals\.rules` $spec }}
 {{- $parts := regexSplit (regexQuoteMeta $firstOptional) $spec 2 }}
-{{- /* So do the groups that compare a KPI with its baseline, such as bot-chats.alerts.fallback. */}}
-{{- $baselineGroup := `(?m)^    - name: \S+\.alerts\.\w+\n(?:(?:      .*)?\n)+` }}
-{{- $baselineGroups := regexFindAll $baselineGroup (first $parts) -1 | join "" }}
-{{- $specBySuffix := dict "" (regexReplaceAll $baselineGroup (first $parts) "") "-baselines" (printf "\n  groups:\n%s" $baselineGroups) }}
+{{- $specBySuffix := dict "" (first $parts) }}
 {{- /* Only an explicit false omits the rules, because the value is missing if "helm upgrade --reuse-values" starts from an older chart. */}}
 {{- if ne (toString .optionalRecordingRules) "false" }}
 {{- $_ := set $specBySuffix "-recorded" (printf "\n  groups:\n%s%s" $firstOptional (last $parts)) }}
