@@ -109,14 +109,8 @@ func (e Expr) MostEqual(by ...metric.Label) Expr {
 func (e Expr) Top(n int) Expr { return e.wrap(fmt.Sprintf("topk(%d, ", n), ")") }
 
 // Lowest keeps the series with the smallest value in each group.
-func (e Expr) Lowest(by ...metric.Label) Expr { return e.first("bottomk", by) }
-
-// Highest keeps the series with the largest value in each group.
-func (e Expr) Highest(by ...metric.Label) Expr { return e.first("topk", by) }
-
-func (e Expr) first(op string, by []metric.Label) Expr {
-	names := labelNames(by)
-	return e.wrap(op+" by ("+strings.Join(names, ", ")+") (1, ", ")")
+func (e Expr) Lowest(by ...metric.Label) Expr {
+	return e.wrap("bottomk by ("+strings.Join(labelNames(by), ", ")+") (1, ", ")")
 }
 
 // Func calls a function such as clamp_min with e and any further scalar arguments.
@@ -153,9 +147,6 @@ func (e Expr) Without(op string, labels ...metric.Label) Expr {
 	e.labels = slices.DeleteFunc(slices.Clone(e.labels), func(l string) bool { return slices.Contains(names, l) })
 	return e
 }
-
-// Blank empties a label and sets all values to 1. Unlike after [Expr.Without], the label can still be matched on.
-func (e Expr) Blank(l metric.Label) Expr { return e.wrap("group without ("+l.Name+") (", ")") }
 
 func (e Expr) wrap(before, after string) Expr {
 	e.text = before + e.text + after

@@ -1,7 +1,6 @@
 package promql
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -140,7 +139,6 @@ type Selector struct {
 	suffix   string
 	matchers []string // in addition to the scope's matchers
 	offset   string
-	merge    string // aggregation that merges replicas; defaults to max
 	err      error
 }
 
@@ -180,7 +178,7 @@ func (s Selector) matchValues(l metric.Label, op string, values []string) Select
 func (s Selector) Like(l metric.Label, regex string) Selector { return s.match(l, "=~", regex) }
 
 func (s Selector) match(l metric.Label, op, value string) Selector {
-	if !slices.Contains(s.def.LabelNames(), l.Name) && !slices.Contains(labelNames(s.scope.Installation), l.Name) {
+	if !slices.Contains(s.def.LabelNames(), l.Name) {
 		return s.fail("unknown label %q", l.Name)
 	}
 	s.matchers = append(slices.Clone(s.matchers), l.Name+op+quote(value))
@@ -272,13 +270,6 @@ func (s Selector) Increase(w Window) Expr {
 	return s.over("increase", w)
 }
 
-// MeanIncrease is like [Selector.Increase], but merges replicas by their average. Use it to compare counters on which
-// replicas can disagree: the difference of two averages is the average of each replica's own difference.
-func (s Selector) MeanIncrease(w Window) Expr {
-	s.merge = "avg"
-	return s.Increase(w)
-}
-
 // Delta returns a gauge's change over a window.
 func (s Selector) Delta(w Window) Expr { return s.over("delta", w) }
 
@@ -301,7 +292,7 @@ func (s Selector) mergeReplicas(text string) Expr {
 		return e
 	}
 	e = s.scope.copies.withStream(e)
-	e = e.wrap(cmp.Or(s.merge, "max")+" without ("+strings.Join(s.scope.Replicas, ", ")+") (", ")")
+	e = e.wrap("max without ("+strings.Join(s.scope.Replicas, ", ")+") (", ")")
 	// Remove the replica labels from the list of result labels that later operations are checked
 	// against. If a user wrongly listed a label such as job or bot as a replica label, keep it in
 	// the list. Otherwise building a query that groups by that label would fail.
