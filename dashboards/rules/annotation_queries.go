@@ -52,6 +52,12 @@ func subjectQuery(e promql.Expr) string {
 
 // declareSubject returns a template action that stores matchers for the alert's values of the given labels, and more matchers.
 func declareSubject(labels []metric.Label, more ...string) string {
+	format, arguments := subjectMatchers(labels, more...)
+	return "{{ $subject := printf `" + format + "` " + arguments + " }}"
+}
+
+// subjectMatchers returns the format and the arguments with which a template's printf builds those matchers.
+func subjectMatchers(labels []metric.Label, more ...string) (format, arguments string) {
 	var matchers, values []string
 	for _, l := range labels {
 		value := "$labels." + l.Name
@@ -61,7 +67,7 @@ func declareSubject(labels []metric.Label, more ...string) string {
 		matchers = append(matchers, l.Name+"=%q")
 		values = append(values, value)
 	}
-	return fmt.Sprintf("{{ $subject := printf `%s` %s }}", strings.Join(append(matchers, more...), ","), strings.Join(values, " "))
+	return strings.Join(append(matchers, more...), ","), strings.Join(values, " ")
 }
 
 // labelSentence returns a template for a sentence about a label of a query's first result. In

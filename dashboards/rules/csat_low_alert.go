@@ -10,16 +10,17 @@ func (sel selection) csatLow(s Score) {
 	const bestRating, hysteresisPoints = 5, 0.1
 	sel.recordLimit(collectors.AverageCSAT, s.Below, 0, s.MinCount)
 	w := s.Window.window()
-	firstPoints := sel.scope.Of(collectors.CSATScore).Sum()
-	// The gauge alone would be wrong for a whole window after the exporter has lost its state.
-	changes := sel.scope.Of(collectors.CSATPoints).Delta(w).Sub(firstPoints.Delta(w))
-	points := firstPoints.Increase(w).Add(changes).Sum(sel.perBot()...)
+	ratings := sel.scope.Of(collectors.CSATScore).Count()
+	// The gauge is wrong for a whole window after the exporter has lost its state, so the first scores stand in for it.
+	lostState := ratings.EachOver("resets", w).Where(">", 0)
+	latestPoints := sel.scope.Of(collectors.CSATPoints).Delta(w).Unless(lostState, sel.perBot()...)
+	points := latestPoints.Or(sel.scope.Of(collectors.CSATScore).Sum().Increase(w)).Sum(sel.perBot()...)
 	average := points.Div(sel.count(collectors.AverageFirstScore.Denominator, s.Window, 0).Where(">=", s.MinCount))
 
 	recovered := round(s.Below + min(hysteresisPoints, (bestRating-s.Below)/5))
 	whileFiring := promql.Number(recovered).Mul(wasFiring(sel.firing(sel.spec.key)).Aggregate("group", sel.perBot()...))
-	otherwise := promql.Number(s.Below).Mul(sel.scope.Of(collectors.CSATPoints).Each().Aggregate("group", sel.perBot()...))
-	comment := "A changed rating counts with its latest score, as in reports."
+	otherwise := promql.Number(s.Below).Mul(ratings.Each().Aggregate("group", sel.perBot()...))
+	comment := "A changed rating counts with its latest score, as in reports, unless the exporter has lost its state."
 	isTarget := s.Chosen || s.Below != collectors.CSATBaseline.Threshold.Value || s.Severity == critical
 	if !isTarget && !s.Standalone {
 		otherwise = sel.unlessExempt(otherwise, collectors.CSATBaseline)

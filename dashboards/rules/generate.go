@@ -47,12 +47,13 @@ func newBuilder(cfg Config) *builder {
 	given := cfg
 	given.Alerts = cfg.Alerts.propagateDisabled()
 	given.Overrides = slices.Clone(cfg.Overrides)
-	cfg.Alerts = cfg.Alerts.resolveSensitivity().propagateDisabled().markStandalone()
+	cfg.Alerts = cfg.Alerts.resolveSensitivity().propagateDisabled()
 	cfg.Overrides = slices.Clone(cfg.Overrides)
 	for i := range cfg.Overrides {
 		given.Overrides[i].Alerts = cfg.Overrides[i].Alerts.propagateDisabled()
-		cfg.Overrides[i].Alerts = cfg.Overrides[i].Alerts.resolveSensitivity().propagateDisabled().markStandalone()
+		cfg.Overrides[i].Alerts = cfg.Overrides[i].Alerts.resolveSensitivity().propagateDisabled()
 	}
+	cfg.markStandalone()
 	b := &builder{given: given, cfg: cfg, scope: promql.Rules(), limits: map[string]Limit{}}
 	if s := strings.TrimSpace(cfg.Selector); s != "" {
 		b.scope.Target = []string{s}

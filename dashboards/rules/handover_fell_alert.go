@@ -29,7 +29,7 @@ func (f fallAlert) add(sel selection, s ShareDrop) {
 	if s.Chosen { // the default factor finds smaller falls than the exporter does
 		a.Expr = a.Expr.Or(earlier.Expr)
 		a.Summary = botChannelPrefix + "far fewer chats than usual have a handover."
-		a.Threshold += ", or the rate is below {factor:percent} of the rates yesterday and last week"
+		a.Threshold = "the handover rate is below {factor:percent} of the rates yesterday and last week, or if " + a.Threshold
 		a.facts = ""
 		a.pending = nil
 	}

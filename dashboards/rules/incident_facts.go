@@ -43,10 +43,13 @@ func (i incidentAlert) facts(b *builder) string {
 
 // linkStart returns a template for the start of the dashboard link's time range, which is shortly before the incident began.
 func (i incidentAlert) linkStart(b *builder, otherwise Duration) string {
-	start := incidentStart(printfScope(b.scope)).Sub(promql.Number(IncidentRange.seconds()))
 	labels := slices.DeleteFunc(b.perBot(i.baseline.Per...), isCluster) // a dashboard shows all clusters together
-	subject := declareSubject(labels, i.matchers()...)
-	return subject + withQuery(start) + wholeResultTemplate + "000{{ else }}now-" + otherwise.String() + "{{ end }}"
+	matchers, arguments := subjectMatchers(labels, i.matchers()...)
+	scope := printfScope(b.scope)
+	scope.BotChannel = []string{matchers}
+	start := incidentStart(scope).Sub(promql.Number(IncidentRange.seconds()))
+	query := "printf `" + mustPromQL(start) + "` " + arguments + " | query"
+	return "{{ with " + query + " }}" + wholeResultTemplate + "000{{ else }}now-" + otherwise.String() + "{{ end }}"
 }
 
 func incidentStart(scope promql.Scope) promql.Expr {

@@ -283,12 +283,13 @@ func (sel selection) costHigh(s Spend) {
 	in := collectors.Currency // costs in different currencies cannot be added
 	factor, margin := promql.Number(s.Factor), promql.Number(s.Above)
 	calls := sel.count(collectors.AllLLMCalls.Numerator, s.Window, 0)
-	// The window's share of last week's chats is at least its share of the week, even if there are no chats.
+	// Last week's cost is divided into as many parts as the week has windows, or into fewer if the window has many chats.
 	windows := round(week.seconds() / s.Window.seconds())
-	chats := sel.count(collectors.Chats.Numerator, s.Window, 0).Add(promql.Number(1))
-	share := chats.Div(sel.count(collectors.Chats.Numerator, week, s.Window).Add(promql.Number(windows))).Func("clamp_min", round(1/windows))
+	byChats := sel.count(collectors.Chats.Numerator, week, s.Window).Div(sel.count(collectors.Chats.Numerator, s.Window, 0))
+	byTime := promql.Number(windows).Mul(sel.scope.Of(collectors.LLMCalls).Each().Aggregate("group", sel.perBot()...))
+	parts := byChats.Where("<", windows).Or(byTime)
 	e := sel.count(cost, s.Window, 0, in).Compare(">", factor.Mul(sel.count(cost, s.Window, week, in)).Add(margin))
-	e = e.Compare(">", factor.Mul(sel.count(cost, week, s.Window, in)).MulIgnoring(in, share).Add(margin))
+	e = e.Compare(">", factor.Mul(sel.count(cost, week, s.Window, in)).DivIgnoring(in, parts).Add(margin))
 	a := Alert{
 		Expr: e.AndIgnoring(in, calls.Where(">=", s.MinCount)), period: s.Window,
 		Summary: botChannelPrefix + "LLM calls cost {{ $value | printf \"%.2f\" }} {{ $labels.currency }} in the last " +

@@ -124,19 +124,34 @@ func withoutChosen(s settings) settings {
 	return s
 }
 
-// markStandalone returns a copy with [Common.Standalone] set. The sensitivities must be resolved.
-func (a Alerts) markStandalone() Alerts {
-	a = maps.Clone(a)
-	isOff := func(key string) bool {
-		s := a[key]
-		return s != nil && (s.common().Disabled || s.common().Severity == info || sensitivityOf(s) == sensitivityOff)
-	}
+// markStandalone sets [Common.Standalone] in the general settings and in the overrides. The sensitivities must be resolved.
+func (c Config) markStandalone() {
 	for _, spec := range alertSpecs() {
-		if slices.ContainsFunc(spec.causes, isOff) && sensitivityOf(a[spec.key]) != sensitivityOff {
-			a.set(spec.key, "Standalone", true)
+		mark := func(a Alerts) {
+			if sensitivityOf(a[spec.key]) != sensitivityOff { // the older comparisons ignore causes
+				a.set(spec.key, "Standalone", true)
+			}
+		}
+		for _, o := range c.Overrides {
+			hasOwnRules := !reflect.DeepEqual(o.Alerts[spec.key], c.Alerts[spec.key])
+			// Another override can switch the cause off for some of the bots and channels that these rules cover.
+			causeIsOffNearby := func(other Override) bool { return o.overlaps(&other) && other.Alerts.causeIsOff(spec) }
+			if o.Alerts.causeIsOff(spec) || hasOwnRules && slices.ContainsFunc(c.Overrides, causeIsOffNearby) {
+				mark(o.Alerts)
+			}
+		}
+		if c.Alerts.causeIsOff(spec) {
+			mark(c.Alerts)
 		}
 	}
-	return a
+}
+
+// causeIsOff reports whether an alert that could explain the given alert notifies nobody of its incidents.
+func (a Alerts) causeIsOff(spec alertSpec) bool {
+	return slices.ContainsFunc(spec.causes, func(key string) bool {
+		s := a[key]
+		return s != nil && (s.common().Disabled || s.common().Severity == info || sensitivityOf(s) == sensitivityOff)
+	})
 }
 
 // warnAboutSensitivities says where the sensitivity "auto" does not mean "normal".

@@ -63,6 +63,10 @@ type trafficAlert struct {
 
 func (t trafficAlert) inLast(w Duration) promql.Expr { return t.sel.count(t.messages, w, 0) }
 
+func (t trafficAlert) silence() promql.Expr {
+	return t.sel.scope.Of(collectors.Silence).Each().Min(t.sel.perBot()...)
+}
+
 func (t trafficAlert) addHourly(w Duration, above float64, onset string) {
 	usual := t.sel.scope.Of(collectors.SilenceUsual).Is(collectors.SilenceOnset, onset).Now().Sum(t.sel.perBot()...)
 	threshold := fmt.Sprintf("At this time yesterday or last week, the bot must have received more than %s messages per hour", formatNumber(above))
@@ -76,16 +80,17 @@ func (t trafficAlert) addQuiet() {
 	const weekend = 2 * day
 	w := t.s.QuietWindow
 	missed := t.sel.count(t.messages, day, week).Where(">", t.s.QuietAbove).Unless(t.inLast(day).Where(">", 0))
-	days := missed.Over("count_over_time", (w+weekend).window(), day.window())
-	t.add(w, days.Where(">=", float64(w/day)), "it got messages on {{ $value }} of the same weekdays a week earlier",
+	days := missed.Over("count_over_time", (w + weekend).window(), day.window())
+	// The other rules give up after a week. If this rule outlasted them, it would notify about the same outage again.
+	tooLong := t.silence().Where(">=", max(week, w+2*weekend).seconds())
+	t.add(w, days.Where(">=", float64(w/day)).Unless(tooLong), "it got messages on {{ $value }} of the same weekdays a week earlier",
 		fmt.Sprintf("On the same weekdays a week earlier, the bot must have received more than %s messages per day",
 			formatNumber(t.s.QuietAbove)))
 }
 
 // add adds the rule for one window. The query expected has a result if the silence should have had messages.
 func (t trafficAlert) add(w Duration, expected promql.Expr, usual, threshold string) {
-	silence := t.sel.scope.Of(collectors.Silence).Each().Min(t.sel.perBot()...)
-	stopped := expected.And(silence.Where(">=", w.seconds()))
+	stopped := expected.And(t.silence().Where(">=", w.seconds()))
 	if w < day {
 		stopped = t.unlessBehind(stopped, w)
 	}
