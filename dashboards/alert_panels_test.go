@@ -54,26 +54,6 @@ func TestAlertListHasOneRowForEachSegment(t *testing.T) {
 	require.ElementsMatch(t, []string{"acme: BotSegmentUnhealthy  8h since 100", "globex: BotSegmentUnhealthy  30m since 200"}, alertRows(t, h, "segment"))
 }
 
-func TestAlertListLinksToTheShortestUnusualWindow(t *testing.T) {
-	var h promtest.History
-	for bot, baseline := range map[string]string{"unusual": "learned", "quiet": "learned", "high": "fixed"} {
-		labels := fmt.Sprintf(`alertname="BotHandoverRateHigh",bot=%q,baseline=%q`, bot, baseline)
-		h.Load(t, time.Minute, `ALERTS{alertstate="firing",`+labels+`} 1`)
-		h.Load(t, time.Minute, `ALERTS_FOR_STATE{`+labels+`} 100`)
-	}
-	for _, job := range []string{"a", "b"} {
-		labels := fmt.Sprintf(`job=%q,bot="unusual",kpi="handover"`, job)
-		h.Load(t, time.Minute, `kpi:bot_incident:ongoing{alertname="BotHandoverRateHigh",`+labels+`} 1`)
-		for _, hours := range []int{1, 3, 8} {
-			h.Load(t, time.Minute, fmt.Sprintf(`window:bot_baseline:observations{window="%dh",%s} %d`, hours, labels, 50*hours))
-			h.Load(t, time.Minute, fmt.Sprintf(`window:bot_baseline:deviation{window="%dh",%s} %d`, hours, labels, hours-1))
-		}
-	}
-	require.ElementsMatch(t, []string{
-		"unusual: 3h since 100", "quiet: BotHandoverRateHigh learned  since 100", "high: BotHandoverRateHigh fixed  since 100",
-	}, alertRows(t, h, "bot"))
-}
-
 func alertRows(t *testing.T, h promtest.History, label string) (rows []string) {
 	t.Helper()
 	for _, s := range h.At(t, view.Fill(findPanel(t, allDashboards(t), overviewUID, "Firing alerts").Queries()[0].Expr), time.Unix(0, 0)) {

@@ -18,7 +18,8 @@ import (
 // firingCase lists the times at which an alert must and must not fire for the given series. The
 // series use promtool's notation, and get default labels for one exporter and one bot. To test only
 // the rules of one severity, append it to the alert's name, as in "BotSilent warning".
-// Append "learned" instead to add the baselines that the exporter would learn from the series.
+// Append "learned" instead to add the gauges that the exporter would derive from the series. BotTrafficStopped always gets them.
+// The other cases have no such gauges, so they show that the fixed thresholds work with an older exporter.
 type firingCase struct {
 	alert, interval, series string
 	quiet, fires            []string
@@ -115,7 +116,7 @@ var firingCases = []firingCase{
 	{"BotSilent warning", "30m", userMessages + `0+0.25x480; bot_chats_started_total 0+0.1x480; bot_response_seconds_count{sender="bot"} 0+0.25x240 60x240`, []string{"130h"}, []string{"145h"}}, // 5 chats a day
 	{"BotAnswersSlow", "1m", `bot_response_seconds_bucket{sender="bot",le="10"} 0+4x120 480x180; bot_response_seconds_bucket{sender="bot",le="30"} 0+4x300; bot_response_seconds_bucket{sender="bot",le="+Inf"} 0+4x300; ` +
 		`bot_response_seconds_count{sender="bot"} 0+4x300; bot_response_seconds_bucket{sender="operator",le="+Inf"} 0+90x300`, []string{"2h", "134m"}, []string{"140m"}},
-	{"BotHandoverFell learned", "10m", `bot_chats_started_total 0+20x400; bot_handover_chats_total 0+2.4x200 480x200`, []string{"33h"}, []string{"2120m"}},
+	{"BotHandoverFell learned", "10m", `bot_chats_started_total 0+20x1400; bot_handover_chats_total 0+2.4x1200 2880x200`, []string{"200h"}, []string{"208h"}},
 	// The next four test cases are, in order: (1) a busy bot whose traffic stops on its second day,
 	// (2) the same with less traffic, (3) a bot that is only quiet at night and on its first
 	// weekend, and (4) a bot whose traffic stops after a week.
@@ -136,22 +137,18 @@ var firingCases = []firingCase{
 	{"BotEventsRejectedHigh", "1m", `bot_events_total{kind="csat.submitted"} 0+1x200; bot_events_total{kind="message.bot"} 0+500x200; bot_events_rejected_total{kind="csat.submitted",reason="invalid_value"} 0x60 0+1x140`,
 		[]string{"60m"}, []string{"90m"}},
 	{"BotFallbackRateHigh", "1m", `bot_messages_total{sender="bot"} 0+5x400; bot_fallbacks_total 0x120 0+2x60 120x220`, []string{"2h", "5h"}, []string{"3h"}},
-	// The topic "hours" has as many abandoned chats as yesterday, and "refunds" is new. The
-	// notification must name "refunds" as the cause.
-	{"BotChatsAbandoned", "30m", `bot_chats_outcome_total{outcome="contained"} 0+12x120; bot_chats_outcome_total{outcome="abandoned"} 0+4x96 384+12x24; ` +
-		`bot_topic_chats_total{topic="hours",outcome="abandoned"} 0+4x120; bot_topic_chats_total{topic="refunds",outcome="abandoned"} 0x96 0+3x24; ` +
-		`bot_topic_chats_total{topic="delivery",outcome="contained"} 0x96 0+9x24`, []string{"47h"}, []string{"55h"}},
+	{"BotChatsAbandoned", "30m", `bot_chats_outcome_total{outcome="contained"} 0+12x120; bot_chats_outcome_total{outcome="abandoned"} 0+4x96 384+12x24`, []string{"47h"}, []string{"55h"}},
 	// The segment has its first abandoned chat after eight days.
 	{"BotSegmentUnhealthy learned", "15m", `bot_segment_chats_total{segment="acme",outcome="contained"} 0+45x768 34595+35x480; ` +
 		`bot_segment_chats_total{segment="acme",outcome="abandoned"} _x768 0+15x480`, []string{"191h"}, []string{"194h", "240h"}},
 	{"BotSegmentUnhealthy learned", "15m", `bot_segment_chats_total{segment="acme",outcome="contained"} 0+9x768 6918+6x200 8127+9x200; ` +
-		`bot_segment_chats_total{segment="acme",outcome="escalated"} 0+1x768 772+4x200 1573+1x200`, []string{"194h", "290h"}, []string{"200h", "240h"}},
+		`bot_segment_chats_total{segment="acme",outcome="escalated"} 0+1x768 772+4x200 1573+1x200`, []string{"192h", "290h"}, []string{"200h", "240h"}},
 	// The alert ignores a segment without history, and the mixture of segments beyond the limit.
 	{"BotSegmentUnhealthy learned", "15m", `bot_segment_chats_total{segment="new",outcome="abandoned"} _x768 0+50x400; ` +
 		`bot_segment_chats_total{segment="__other__",outcome="contained"} 0+50x1200; ` +
 		`bot_segment_chats_total{segment="__other__",outcome="abandoned"} 0+1x768 818+50x400`, []string{"194h", "210h", "218h", "280h"}, nil},
 	{"BotHandoverRateHigh", "1m", `bot_chats_started_total 0+2x400; bot_handover_chats_total 0x120 0+1x60 60x220`, []string{"2h", "5h"}, []string{"3h"}},
-	{"BotHandoverRateHigh", "5m", `bot_chats_started_total 0+0.25x600; bot_handover_chats_total 0+0.1x600`, []string{"23h"}, []string{"26h"}}, // 3 chats per hour reach the minimum count only in the 1-day window
+	{"BotHandoverRateHigh", "5m", `bot_chats_started_total 0+0.25x600; bot_handover_chats_total 0+0.1x600`, []string{"16h"}, []string{"26h"}}, // 3 chats per hour reach the minimum count only in the 1-day window
 	{"BotHandoverRateHigh learned", "30m", `bot_chats_started_total 0+20x800; bot_handover_chats_total 0+2x360 720+6x200`, []string{"170h"}, []string{"192h"}},
 	{"BotHandoverWaitLong", "1m", `bot_handover_wait_seconds_bucket{le="300"} 0x400; bot_handover_wait_seconds_bucket{le="600"} 0+1x400; bot_handover_wait_seconds_bucket{le="+Inf"} 0+1x400; bot_handover_wait_seconds_count 0+1x400`,
 		[]string{"5m"}, []string{"2h"}},
@@ -167,9 +164,8 @@ var firingCases = []firingCase{
 	{"BotNegativeFeedbackHigh learned", "15m", `bot_feedback_total{rating="positive"} 0+18x900; bot_feedback_total{rating="negative"} 0+2x800 1608+8x100`, []string{"200h"}, []string{"203h"}},
 	{"BotCSATLow", "1h", `bot_csat_score_count 0+1x400; bot_csat_score_sum 0+3x400`, []string{"24h"}, []string{"100h"}},
 	{"BotCSATDropped learned", "1h", `bot_csat_score_count 0+2x400; bot_csat_score_sum 0+9x192 1735+7x208`, []string{"192h"}, []string{"216h", "330h"}},
-	// A small lasting drop from 4.3 to 3.8 fires, even if the exporter is too old to have baselines.
+	// A small lasting drop from 4.3 to 3.8 fires.
 	{"BotCSATDropped learned", "1h", `bot_csat_score_count 0+2x600; bot_csat_score_sum 0+8.6x359 3096+7.6x240`, []string{"360h"}, []string{"450h", "590h"}},
-	{"BotCSATDropped", "1h", `bot_csat_score_count 0+2x600; bot_csat_score_sum 0+8.6x359 3096+7.6x240`, []string{"360h"}, []string{"520h"}},
 	// Without a whole day of history, the ratings are compared with the hours so far.
 	{"BotCSATDropped learned", "5m", `bot_csat_score_count 0+8x400; bot_csat_score_sum 0+30x144 4336+16x256`, []string{"12h"}, []string{"13h"}},
 	// A bot in its first week is compared with its whole history.
@@ -179,7 +175,7 @@ var firingCases = []firingCase{
 	{"BotCSATLow", "1h", `bot_csat_score_count 0+50x200 0+50x99; bot_csat_score_sum 0+210x200 0+50x99`, []string{"200h"}, []string{"245h"}},
 	{"BotCSATResponseCollapsed", "1h", `bot_csat_offered_total 0+100x300; bot_csat_score_count 0+40x200 8019+19x100`, []string{"200h"}, []string{"225h"}},
 	{"BotModelErrorsHigh", "1m", `bot_llm_calls_total{error=""} 0+9x200; bot_llm_calls_total{error="timeout",model="gpt-5"} _x60 0+2x30 60x110`, []string{"60m", "150m"}, []string{"85m"}},
-	{"BotModelErrorsHigh", "1m", `bot_llm_calls_total{error=""} 0+1x400; bot_llm_calls_total{error="timeout"} 0x60 0+9x10 90x330`, []string{"60m", "4h"}, []string{"75m"}}, // resolves after a short outage
+	{"BotModelErrorsHigh learned", "1m", `bot_llm_calls_total{error=""} 0+1x1840; bot_llm_calls_total{error="timeout"} 0x1500 0+9x10 90x330`, []string{"25h", "28h"}, []string{"25h15m"}}, // resolves after a short outage
 	{"BotModelCostHigh", "30m", `bot_llm_calls_total 0+9x600; bot_llm_cost_total{currency="USD",model="gpt-5"} 0+0.9x600; bot_llm_cost_total{currency="USD",model="gpt-6"} 0+0.1x360 36+3.1x240`, []string{"179h"}, []string{"204h"}},
 	{"BotModelCostHigh", "30m", `bot_llm_calls_total 0+9x600; bot_llm_cost_total{currency="USD"} 0+1x48 48x48 48+1x400`, []string{"216h"}, nil}, // must not fire just because the same day last week was a holiday with no cost
 	// The alert must not fire when traffic returns to normal after two weeks with little or no
@@ -194,8 +190,8 @@ var firingCases = []firingCase{
 	{"BotBudgetExceeded", "1h", budgetSeries, []string{"400h"}, []string{"520h"}},
 	{"BotToolErrorsHigh", "1m", `bot_tool_calls_total{tool="a",error=""} 0+1x300; bot_tool_calls_total{tool="a",error="timeout"} 0+1x300; bot_tool_calls_total{tool="b",error=""} 0+99x300`, []string{"5m"}, []string{"2h"}},
 	{"BotBlocksAboveLastWeek", "30m", `bot_guardrail_checks_total{result="passed"} 0+100x600; bot_guardrail_checks_total{result="blocked"} 0+2x360 720+30x240`, []string{"179h"}, []string{"190h"}},
-	{"BotEvaluationScoreDropped", "1h", `bot_evaluation_score_sum{evaluator="e"} 0+80x200 16069+69x100; bot_evaluation_score_count{evaluator="e"} 0+100x300`, []string{"200h"}, []string{"225h"}},
-	{"BotEvaluationScoreDropped", "1h", `bot_evaluation_score_sum{evaluator="hallucination"} 0+0.5x200 106+6x100; ` +
+	{"BotEvaluationScoreDropped learned", "1h", `bot_evaluation_score_sum{evaluator="e"} 0+80x200 16069+69x100; bot_evaluation_score_count{evaluator="e"} 0+100x300`, []string{"200h"}, []string{"225h"}},
+	{"BotEvaluationScoreDropped learned", "1h", `bot_evaluation_score_sum{evaluator="hallucination"} 0+0.5x200 106+6x100; ` +
 		`bot_evaluation_score_count{evaluator="hallucination"} 0+10x300`, []string{"200h"}, []string{"210h"}},
 	{"BotEventsLate", "1m", `bot_event_delay_seconds_bucket{le="600"} 0x200; bot_event_delay_seconds_bucket{le="3600"} 0+2x200; bot_event_delay_seconds_bucket{le="+Inf"} 0+2x200; bot_event_delay_seconds_count 0+2x200`,
 		[]string{"20m"}, []string{"1h"}},
@@ -273,8 +269,9 @@ func TestEveryAlertFires(t *testing.T) {
 			for _, at := range append(f.quiet, f.fires...) {
 				until = max(until, parseDuration(t, at))
 			}
-			if severity == learned {
-				past, severity = past.withBaselines(t, every, until), ""
+			if severity == learned || name == "BotTrafficStopped" {
+				past = past.withBaselines(t, every, until)
+				severity = strings.TrimSuffix(severity, learned)
 			}
 			for _, a := range past.evaluate(t, rules[name], 0, until, every) {
 				if !strings.HasPrefix(a.Labels.Get("severity"), severity) {

@@ -3,6 +3,7 @@ package rules
 import (
 	"math"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -20,48 +21,113 @@ import (
 
 func afterEpoch(d time.Duration) time.Time { return time.Unix(0, 0).Add(d) }
 
-// withBaselines adds the counters that an exporter learns from the history's KPIs, which have a sample at every step.
+// withBaselines adds the gauges that an exporter derives from the history's KPIs, which have a sample at every step.
 func (h history) withBaselines(t *testing.T, step, until time.Duration) history {
 	t.Helper()
-	result := history{slices.Clone(h.History)}
+	var monitor baseline.Monitor
+	var subjects []*monitored
 	for _, module := range catalog() {
 		for _, b := range module.Baselines {
 			for _, m := range b.Measures {
 				by := slices.Concat(perBot, []metric.Label{queries.Instance}, b.Per[:min(len(b.Per), 1)])
-				counts := queries.Rules().Series(m.KPI.Denominator.Series[0]).Each().Sum(by...)
-				sums := queries.Rules().Series(m.KPI.Numerator.Series[0]).Each().Sum(by...).Or(queries.Number(0).Mul(counts)).And(counts)
+				total := func(c collectors.Count) queries.Expr { return queries.Rules().Series(c.Series[0]).Each().Sum(by...) }
+				counts := total(m.KPI.Denominator)
+				sums := queries.Number(0).Mul(counts)
+				if len(b.Tests) > 0 {
+					sums = total(m.KPI.Numerator).Or(sums).And(counts)
+				}
+				if b.Scale == baseline.Score {
+					sums = queries.Number(100).Mul(sums)
+				}
 				allSums := h.Over(t, mustPromQL(sums), afterEpoch(0), afterEpoch(until), step)
 				for i, s := range h.Over(t, mustPromQL(counts), afterEpoch(0), afterEpoch(until), step) {
 					if s.Metric.Get("segment") != metric.Other {
-						subject := labels.NewBuilder(s.Metric).Set("kpi", b.Name).Set("outcome", m.Outcome)
-						result.History = append(result.History, learn(b.Scale, subject, s.Floats, allSums[i].Floats)...)
+						subjects = append(subjects, &monitored{
+							Subject: monitor.Add(&b.Spec, s.Metric.Get("bot"), s.Metric.Get("channel")), baseline: b,
+							labels: labels.NewBuilder(s.Metric).Set("kpi", b.Name).Set("outcome", m.Outcome).Labels(),
+							counts: s.Floats, sums: allSums[i].Floats, gauges: map[gauge][]promql.FPoint{},
+						})
 					}
 				}
 			}
 		}
 	}
+	for now := int64(0); now <= int64(until); now += int64(step) {
+		monitor.Advance(now - 1)
+		for _, s := range subjects {
+			s.observeUntil(now)
+		}
+		monitor.Advance(now)
+		for _, s := range subjects {
+			s.scrape(now)
+		}
+	}
+	result := history{slices.Clone(h.History)}
+	for _, s := range subjects {
+		if s.labels.Has("segment") && !s.HasHadIncident(0) {
+			continue // it cannot fire, and evaluating hundreds of such segments is slow
+		}
+		for g, points := range s.gauges {
+			id := labels.NewBuilder(s.labels).Set("__name__", g.def.Name).Set(g.label, g.value).Labels()
+			result.History = append(result.History, promql.Series{Metric: id, Floats: points})
+		}
+	}
 	return result
 }
 
-func learn(scale baseline.Scale, subject *labels.Builder, counts, sums []promql.FPoint) (list []promql.Series) {
-	for _, def := range collectors.BaselineMetrics {
-		list = append(list, promql.Series{Metric: subject.Set("__name__", def.Name).Labels()})
-	}
-	profile := baseline.NewProfile(scale)
-	for i, point := range counts {
-		increase := func(total []promql.FPoint) uint32 {
-			return uint32(max(math.Round(total[i].F)-math.Round(total[max(i-1, 0)].F), 0))
-		}
-		profile.Observe(time.UnixMilli(point.T-1).UnixNano(), increase(counts), increase(sums))
-		s := profile.Totals()
-		for k, total := range []float64{s.Observations, s.Observed, s.Expected, s.Variance, s.Tolerance} {
-			list[k].Floats = append(list[k].Floats, promql.FPoint{T: point.T, F: total})
-		}
-	}
-	return list
+// monitored feeds the samples of two counters to a subject, and collects the samples of its gauges.
+type monitored struct {
+	*baseline.Subject
+	baseline     *collectors.Baseline
+	labels       labels.Labels
+	counts, sums []promql.FPoint
+	next         int
+	gauges       map[gauge][]promql.FPoint
 }
 
-// evaluate runs alerts with their recording rules, and returns the periods in which they fire.
+type gauge struct {
+	def          *metric.Def
+	label, value string
+}
+
+func (s *monitored) observeUntil(now int64) {
+	for ; s.next < len(s.counts) && s.counts[s.next].T <= now/1e6; s.next++ {
+		increase := func(total []promql.FPoint) uint32 {
+			return uint32(max(math.Round(total[s.next].F)-math.Round(total[max(s.next-1, 0)].F), 0))
+		}
+		if count, sum := increase(s.counts), increase(s.sums); count+sum > 0 {
+			s.Observe(now-1, count, sum)
+		}
+	}
+}
+
+func (s *monitored) scrape(now int64) {
+	add := func(g gauge, value float64) { s.gauges[g] = append(s.gauges[g], promql.FPoint{T: now / 1e6, F: value}) }
+	for i, test := range s.baseline.Tests {
+		status := s.Status(i, now)
+		direction := s.baseline.Direction(test)
+		add(gauge{collectors.BaselineDeviation, "direction", direction}, status.Deviation)
+		if s.HasHadIncident(i) {
+			add(gauge{collectors.IncidentExplained, "direction", direction}, status.Explained)
+			add(gauge{collectors.IncidentStart, "direction", direction}, float64(status.Start/1e9))
+			add(gauge{collectors.IncidentObservations, "direction", direction}, status.Observations)
+			add(gauge{collectors.IncidentObserved, "direction", direction}, status.Observed)
+			add(gauge{collectors.IncidentExpected, "direction", direction}, status.Expected)
+		}
+	}
+	if s.baseline.Threshold.Value > 0 {
+		add(gauge{def: collectors.RecentRate}, s.Recent(now))
+		add(gauge{def: collectors.ThresholdApplies}, map[bool]float64{true: 1}[s.ThresholdApplies(now)])
+	}
+	if len(s.baseline.Tests) == 0 {
+		silence := s.Silence(now)
+		add(gauge{def: collectors.Silence}, silence.Length.Truncate(time.Second).Seconds())
+		add(gauge{collectors.SilenceUsual, "onset", collectors.AnyOnset}, silence.Usual)
+		add(gauge{collectors.SilenceUsual, "onset", collectors.SuddenOnset}, silence.Interrupted)
+	}
+}
+
+// evaluate runs alerts, and returns the periods in which they fire.
 func (h history) evaluate(t *testing.T, alerts []*Alert, from, until, every time.Duration) []promtest.Alert {
 	t.Helper()
 	return h.evaluateFile(t, fileOf(alerts), from, until, every)
@@ -82,14 +148,15 @@ func (h history) evaluateFile(t *testing.T, file ruleFile, from, until, every ti
 	return rules.Evaluate(t, h.History, promtest.Server{From: afterEpoch(from), Until: afterEpoch(until), Interval: every}).Alerts()
 }
 
-// transitions lists when each rule fires and resolves.
-func (h history) transitions(t *testing.T, alerts []*Alert, from, until, every Duration) (list []string) {
+// notifications returns the severity of each alert, followed by "resolved" if it has ended.
+func (h history) notifications(t *testing.T, alerts []*Alert, from, until, every Duration) string {
 	t.Helper()
-	for _, a := range h.evaluateWithBothRulers(t, alerts, time.Duration(from), time.Duration(until), time.Duration(every)) {
-		list = append(list, a.Labels.Get("severity")+" at "+a.From.Sub(afterEpoch(0)).String())
-		if end := a.Until.Sub(afterEpoch(0)); end <= time.Duration(until) {
-			list = append(list, "resolved at "+end.String())
+	var words []string
+	for _, a := range h.evaluate(t, alerts, time.Duration(from), time.Duration(until), time.Duration(every)) {
+		words = append(words, a.Labels.Get("severity"))
+		if !a.Until.After(afterEpoch(time.Duration(until))) {
+			words = append(words, "resolved")
 		}
 	}
-	return list
+	return strings.Join(words, " ")
 }

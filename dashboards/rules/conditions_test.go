@@ -33,7 +33,7 @@ const (
 	silence   = `bot_messages_total{sender="user"}=asked; bot_chats_started_total=chats; bot_response_seconds_count{sender="bot"}=answered`
 	ratings   = "bot_csat_score_count=two+five; bot_csat_score_sum=two+two+five+five+five+five+five"
 	grades    = `bot_evaluation_score_sum{evaluator="e"}=good; bot_evaluation_score_count{evaluator="e"}=good+bad`
-	messages  = `bot_messages_total{sender="user"}=written`
+	messages  = `bot_messages_total{sender="user"}=written; bot_silence_seconds:=silence`
 )
 
 const segmentChats = `bot_segment_chats_total{segment="s",outcome="contained"}=good; bot_segment_chats_total{segment="s",outcome="escalated"}=asked; ` +
@@ -49,6 +49,16 @@ func segmentRose(window, baselineEnd string) func(*randomHistory) bool {
 			return math.Sqrt(p.increase(window, quantity)/n)-math.Sqrt(baseline) > math.Hypot(0.15, math.Sqrt(9/n))
 		})
 	}
+}
+
+// trafficStopped returns the condition of BotTrafficStopped for a window of less than a day.
+func trafficStopped(window, interval, onset string, above float64) condition {
+	length, _ := time.ParseDuration(window)
+	rates := fmt.Sprintf("written 1, silence %v, usual %v", 2*length.Seconds(), 2*above)
+	series := messages + fmt.Sprintf("; bot_silence_usual_hourly_messages{onset=%q}:=usual", onset)
+	return condition{"BotTrafficStopped " + window, interval, rates, series, func(p *randomHistory) bool {
+		return p.gauge("usual") > above && p.gauge("silence") >= length.Seconds() && p.increase(window, "written") == 0
+	}}
 }
 
 var conditions = []condition{
@@ -130,19 +140,17 @@ var conditions = []condition{
 	{"BotCSATResponseCollapsed", "1h", "offered 5, voted 1.5", "bot_csat_offered_total=offered; bot_csat_score_count=voted", func(p *randomHistory) bool {
 		return p.increase("24h", "voted")/p.increase("24h", "offered") < 0.5*p.weekBefore("24h", "voted")/p.weekBefore("24h", "offered") && p.increase("24h", "offered") >= 100 && p.weekBefore("24h", "offered") >= 100
 	}},
-	{"BotTrafficStopped 8m", "2m", "written 25", messages, trafficStoppedToday("8m", 500)},
-	{"BotTrafficStopped 50m", "10m", "written 12", messages, trafficStoppedToday("50m", 50)},
-	{"BotTrafficStopped 3h", "30m", "written 12", messages, func(p *randomHistory) bool {
-		return (p.lowest("1h", "written", "3h", "9990m") > 15 || p.lowest("1h", "written", "3h", "1350m") > 15 && p.increase("6h", "written") > 15) && p.silentFor("3h")
-	}},
-	{"BotTrafficStopped 3d", "8h", "written 3", messages, func(p *randomHistory) bool {
+	trafficStopped("8m", "2m", "sudden", 500),
+	trafficStopped("50m", "10m", "sudden", 50),
+	trafficStopped("3h", "30m", "any", 15),
+	{"BotTrafficStopped 3d", "8h", "written 3, silence 300000", messages, func(p *randomHistory) bool {
 		weekAgo, missing := p.over("24h", "written", "120h", "24h", day7), 0
 		for i, n := range p.over("24h", "written", "120h", "24h", "0s") {
 			if weekAgo[i] > 4 && n == 0 {
 				missing++
 			}
 		}
-		return missing >= 3 && p.silentFor("72h")
+		return missing >= 3 && p.gauge("silence") >= 3*86400 && p.gauge("silence") < 7*86400
 	}},
 	{"BotModelErrorsHigh 15m", "3m", "fine 14, failed 1.5", calls, func(p *randomHistory) bool {
 		all := p.increase("15m", "fine") + p.increase("15m", "failed")
@@ -169,17 +177,9 @@ var conditions = []condition{
 		return p.increase("1h", "blocked")/all > 2*p.weekBefore("1h", "blocked")/before+0.05 && all >= 100 && before >= 100 &&
 			12*p.increase("10m", "blocked") >= p.increase("1h", "blocked")
 	}},
-	{"BotEvaluationScoreDropped off", "1h", "good 1.25, bad 1.25", grades, func(p *randomHistory) bool {
-		all, before := p.increase("24h", "good")+p.increase("24h", "bad"), p.weekBefore("24h", "good")+p.weekBefore("24h", "bad")
-		return p.increase("24h", "good")/all < p.weekBefore("24h", "good")/before-0.1 && all >= 50 && before >= 50
-	}},
 	{"BotEvaluationScoreDropped", "1h", "good 1.25, bad 1.25", grades, func(p *randomHistory) bool {
 		all, before := p.increase("24h", "good")+p.increase("24h", "bad"), p.weekBefore("24h", "good")+p.weekBefore("24h", "bad")
-		change := p.increase("24h", "good")/all - p.weekBefore("24h", "good")/before
-		long := p.increase("96h", "good") + p.increase("96h", "bad")
-		earlier := p.weekBefore("96h", "good") + p.weekBefore("96h", "bad")
-		drop := p.weekBefore("96h", "good")/earlier - max(p.increase("24h", "good")/all, p.increase("96h", "good")/long)
-		return math.Abs(change) > math.Sqrt(0.01+3.5/all) && min(all, before) >= 50 || drop > 0.1 && min(all, long, earlier) >= 50
+		return p.increase("24h", "good")/all < p.weekBefore("24h", "good")/before-0.1 && all >= 50 && before >= 50
 	}},
 	{"BotEventsLate", "3m", "soon 5, late 0.6", `bot_event_delay_seconds_bucket{le="900"}=soon; bot_event_delay_seconds_bucket{le="3600"}=soon+late; ` +
 		`bot_event_delay_seconds_bucket{le="+Inf"}=soon+late; bot_event_delay_seconds_count=soon+late`, func(p *randomHistory) bool {
@@ -291,7 +291,7 @@ func (l *condition) compare(t *testing.T, expr string, sides map[bool]int, rng *
 func TestEveryAlertMatchesItsReferenceCondition(t *testing.T) {
 	alerts, err := documentedRules(Defaults())
 	require.NoError(t, err)
-	conditions := slices.Concat(baselineConditions(), conditions)
+	conditions := slices.Concat(baselineConditions, conditions)
 	for _, a := range alerts {
 		r := a.prometheusRule(Defaults())
 		r.Expr = a.expr

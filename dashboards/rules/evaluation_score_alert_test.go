@@ -3,25 +3,26 @@ package rules
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
 
-func TestEvaluationScoreFiresOnceForASmallDropOnlyIfItLasts(t *testing.T) {
+func TestEvaluationScoreFiresOnceForAChangeInEitherDirection(t *testing.T) {
 	for name, c := range map[string]struct {
-		averages []float64 // after ten days at 0.9
-		want     []string
+		averages []float64 // after ten days at 0.6
+		want     string
 	}{
-		"two poor days":          {[]float64{0.76, 0.76, 0.9}, nil},
-		"a lasting drop":         {[]float64{0.76}, []string{"warning at 312h0m0s"}},
-		"a drop within points":   {[]float64{0.81}, nil},
-		"a slightly better day":  {[]float64{0.76, 0.76, 0.76, 0.76, 0.82, 0.7}, []string{"warning at 312h0m0s"}},
-		"a sharp drop that ends": {[]float64{0.3, 0.9}, []string{"warning at 252h0m0s", "resolved at 294h0m0s"}},
+		"a slightly poor day":    {[]float64{0.55, 0.6}, ""},
+		"a lasting drop":         {[]float64{0.3, 0.3, 0.4, 0.3}, "warning"},
+		"a sharp drop that ends": {[]float64{0.1, 0.6}, "warning resolved"},
+		"a sharp rise that ends": {[]float64{1, 0.6}, "warning resolved"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			averages := append(slices.Repeat([]float64{0.9}, 10), c.averages...)
-			h := firingCase{interval: "1h", series: dailyScores("bot_evaluation_score", `{evaluator="e"}`, averages...)}.history(t)
-			require.Equal(t, c.want, h.transitions(t, rulesNamed(t, "BotEvaluationScoreDropped", "{}"), 9*day, 17*day, 6*hour))
+			averages := append(slices.Repeat([]float64{0.6}, 10), c.averages...)
+			h := firingCase{interval: "30m", series: dailyScores("bot_evaluation_score", `{evaluator="e"}`, averages...)}.history(t)
+			h = h.withBaselines(t, 30*time.Minute, 16*oneDay)
+			require.Equal(t, c.want, h.notifications(t, rulesNamed(t, "BotEvaluationScoreDropped", "{}"), 9*day, 16*day, 30*minute))
 		})
 	}
 }

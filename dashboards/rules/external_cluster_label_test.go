@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"testing"
@@ -13,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/self"
-	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
 // withExternalCluster adds a label to the output of every rule, as vmalert does with -external.label.
@@ -27,11 +25,8 @@ func withExternalCluster(file ruleFile) ruleFile {
 	return file
 }
 
-// withExporter adds a ready exporter for the first series, unless the history has an exporter.
+// withExporter adds a ready exporter for the first series.
 func (h history) withExporter() history {
-	if slices.ContainsFunc(h.History, func(s promql.Series) bool { return s.Metric.Get("__name__") == self.Ready.Name }) {
-		return h
-	}
 	target := h.History[0].Metric.MatchLabels(true, "cluster", "namespace", "job")
 	ready := promql.Series{Metric: labels.NewBuilder(target).Set("__name__", self.Ready.Name).Labels()}
 	for _, point := range h.History[0].Floats {
@@ -40,39 +35,15 @@ func (h history) withExporter() history {
 	return history{append(slices.Clone(h.History), ready)}
 }
 
-// evaluateWithBothRulers is like evaluate, and also checks that an external cluster label changes no alert.
-func (h history) evaluateWithBothRulers(t *testing.T, alerts []*Alert, from, until, every time.Duration) []promtest.Alert {
-	t.Helper()
-	result := h.evaluate(t, alerts, from, until, every)
-	if h.History[0].Metric.Has("cluster") {
-		return result
-	}
-	describe := func(list []promtest.Alert) (lines []string) {
-		for _, a := range list {
-			lines = append(lines, fmt.Sprint(a.Labels.MatchLabels(false, "cluster"), a.From, a.Until))
-		}
-		return lines
-	}
-	external := h.withExporter().evaluateFile(t, withExternalCluster(fileOf(alerts)), from, until, every)
-	assert.ElementsMatch(t, describe(result), describe(external), "with an external cluster label")
-	return result
-}
+func TestAlertsAndTheirFactsSurviveAnExternalCluster(t *testing.T) {
+	h := handoverBot(t, "a", 400, 0.1, phase{6, 400, 0.5}).withExporter()
+	file := withExternalCluster(fileOf(rulesNamed(t, handoverAlert, forAllBots(handoverAlert, "severity: critical"))))
 
-func TestSummaryFindsScrapedSeriesDespiteAnExternalCluster(t *testing.T) {
-	h := handoverBot(t, "a", 40, 0.1, phase{6, 40, 0.5}).withExporter()
-	for _, a := range rulesNamed(t, handoverAlert, "{}") {
-		if a.Suffix != fixed {
-			continue
-		}
-		rules := fileOf([]*Alert{a}).Groups[0].Rules
-		summary := rules[len(rules)-1].Annotations["summary"]
-		external := h.labeled("cluster", "external")
-		sample := promql.Sample{T: (onset + 5*time.Hour).Milliseconds(), Metric: external.History[0].Metric}
-		assert.Contains(t, h.expandAnnotation(t, summary, sample), "20 of 40 chats")
-		assert.Contains(t, external.expandAnnotation(t, summary, sample), "20 of 40 chats")
-		return
-	}
-	require.Fail(t, "the alert has no fixed threshold")
+	alerts := h.evaluateFile(t, file, onset, onset+6*time.Hour, coarseStep)
+
+	require.Equal(t, "learned warning, fixed critical", kindsOf(alerts))
+	assert.Contains(t, alerts[0].Annotation(t, "summary", afterEpoch(onset+5*time.Hour)), "1000 of 2000 chats")
+	assert.NotContains(t, alerts[0].Annotation(t, "dashboard_url", alerts[0].From), "from=now")
 }
 
 func TestAlertOfOneClusterDoesNotSpreadToUnlabeledSeries(t *testing.T) {

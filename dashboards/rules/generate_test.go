@@ -30,9 +30,18 @@ func TestDisabledAlertsLeaveFilesThatReplaceTheShippedFiles(t *testing.T) {
 	require.Empty(t, traffic.Groups)
 }
 
+// Without --server-side, kubectl copies the object into an annotation, and annotations are limited to 256 KiB.
+func TestDefaultPrometheusRuleFitsAClientSideApply(t *testing.T) {
+	files, err := defaultFiles()
+	require.NoError(t, err)
+	asJSON, err := kubernetes.YAMLToJSON(files[operatorFile])
+	require.NoError(t, err)
+	require.Less(t, len(asJSON), 262_144)
+}
+
 func TestManyOverridesAreSplitIntoObjectsThatTheOperatorAccepts(t *testing.T) {
 	settings := "overrides:\n"
-	for i := range 20 {
+	for i := range 50 {
 		settings += fmt.Sprintf("- {bot: b%d, alerts: {BotHandoverRateHigh: {severity: critical}, BotChatsAbandoned: {severity: critical}}}\n", i)
 	}
 	cfg := Defaults()

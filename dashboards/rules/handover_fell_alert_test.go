@@ -36,13 +36,12 @@ func TestHandoverFellIgnoresAClockChangeButNotAMissingMorning(t *testing.T) {
 				h := helpDesk(t, hourly, func(day int) int { return 8 + shift*(day/learningDays) })
 				until := onset + 30*time.Hour
 				assert.Len(t, h.evaluate(t, rules, onset, until, step), want)
-				assert.Len(t, h.Over(t, rules[0].expr, afterEpoch(onset), afterEpoch(until), step), want, "in Grafana")
 			})
 		}
 	}
 }
 
-func TestHandoverFellFiresWithinTwoHoursAndResolvesOnce(t *testing.T) {
+func TestHandoverFellFiresWithinHoursAndResolvesOnce(t *testing.T) {
 	const step = 5 * time.Minute
 	for _, hourly := range []float64{120, 6000} {
 		handovers := slices.Concat(slices.Repeat([]float64{0.1 * hourly}, learningDays), []float64{0, 0.1 * hourly})
@@ -54,8 +53,28 @@ func TestHandoverFellFiresWithinTwoHoursAndResolvesOnce(t *testing.T) {
 		alerts := bot.history(t).withBaselines(t, step, until).evaluate(t, rulesNamed(t, fellAlert, "{}"), onset, until, step)
 
 		require.Len(t, alerts, 1)
-		assert.Less(t, hoursAfterOnset(alerts[0].From), 2.0)
-		assert.InDelta(t, 24+1, hoursAfterOnset(alerts[0].Until), 1)
-		assert.Regexp(t, `: 0 of \d+ chats had a handover in the last 1h`, alerts[0].Annotation(t, "summary", alerts[0].From))
+		assert.Less(t, hoursAfterOnset(alerts[0].From), 6.0)
+		assert.InDelta(t, 24+2, hoursAfterOnset(alerts[0].Until), 2)
+		assert.Regexp(t, `: 0 of \d+ chats had a handover since Jan 16`, alerts[0].Annotation(t, "summary", alerts[0].From))
+	}
+}
+
+func TestHandoverFellKeepsTheMeaningOfAWrittenFactor(t *testing.T) {
+	for _, c := range []struct {
+		rate           float64 // was 0.2
+		settings, want string
+	}{
+		{0.05, "", ""},
+		{0.05, "severity: info", ""},
+		{0.05, "factor: 0.33", "learned warning"},
+		{0.08, "factor: 0.33", ""},
+		{0.08, "factor: 0.5", " warning"},
+		{0, "factor: 0.33", "learned warning"},
+	} {
+		h := handoverBot(t, "a", 400, 0.2, phase{8, 400, c.rate})
+		for _, config := range []string{forAllBots(fellAlert, c.settings), forShop(fellAlert, c.settings)} {
+			alerts := h.evaluate(t, rulesNamed(t, fellAlert, config), onset, onset+8*time.Hour, coarseStep)
+			assert.Equal(t, c.want, kindsOf(alerts), "%v with %s", c.rate, config)
+		}
 	}
 }

@@ -58,14 +58,14 @@ func TestInstallationLabelsMustBeTargetLabels(t *testing.T) {
 
 func TestBusyInstallationDoesNotHideTheIncidentOfAnother(t *testing.T) {
 	for label, config := range map[string]string{"cluster": "{}", "namespace": "{}", "env": "installation_labels: [env]"} {
-		broken := handoverBot(t, "a", 40, 0.1, phase{6, 40, 0.5}).labeled(label, "one")
+		broken := handoverBot(t, "a", 40, 0.1, phase{6, 40, 0.5}).withExporter().labeled(label, "one")
 		healthy := handoverBot(t, "a", 4000, 0.1).labeled(label, "another")
 
 		alerts := history{slices.Concat(broken.History, healthy.History)}.afterOnset(t, config, 6)
 
 		require.Len(t, alerts, 1, label)
 		assert.Equal(t, "one", alerts[0].Labels.Get(label))
-		assert.Contains(t, alerts[0].Annotation(t, "summary", afterEpoch(onset+5*time.Hour)), "20 of 40 chats")
+		assert.Contains(t, alerts[0].Annotation(t, "summary", afterEpoch(onset+5*time.Hour)), "100 of 200 chats")
 		if config == "{}" {
 			assert.Contains(t, alerts[0].Annotation(t, "description", alerts[0].From), "The "+label+" is one.")
 		}

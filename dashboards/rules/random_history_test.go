@@ -57,28 +57,6 @@ func (p *randomHistory) lowest(window, quantity, within, ago string) float64 {
 	return slices.Min(p.over(window, quantity, within, "30m", ago))
 }
 
-// silentFor reports whether nobody has written since the last sample before the window's third minute.
-func (p *randomHistory) silentFor(window string) bool {
-	first := p.now - p.samples(window) + p.samples("2m")
-	return p.sums["written"][first] == p.sums["written"][p.now]
-}
-
-// trafficStoppedToday returns the condition of a critical rule of BotTrafficStopped.
-func trafficStoppedToday(window string, above float64) func(*randomHistory) bool {
-	return func(p *randomHistory) bool {
-		today := 0.0
-		for hours := range 6 {
-			then := *p
-			then.now = (p.now/p.samples("1h") - hours) * p.samples("1h")
-			today = max(today, then.sampled("6h", "30m", "written", "0s"))
-		}
-		lastWeek := p.lowest("1h", "written", "3h", "9990m") > above && today > 3*above
-		yesterday := p.lowest("1h", "written", "3h", "1350m") > above && p.increase("6h", "written") > 3*above
-		afterCampaign := p.lowest("1h", "written", "3h", "20070m") < above/2 && p.increase("1h", "written", window) < above
-		return (lastWeek || yesterday) && !afterCampaign && p.silentFor(window)
-	}
-}
-
 // over emulates a subquery. It returns the increase for each window that ends on a multiple of step
 // within the given period.
 func (p *randomHistory) over(window, quantity, within, step, ago string) (list []float64) {

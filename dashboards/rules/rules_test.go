@@ -129,25 +129,41 @@ func TestReleasedRecordingRulesAreKept(t *testing.T) {
 	require.Subset(t, got, strings.Split(strings.TrimSpace(text), "\n"))
 }
 
-// Users can only read a rule if it is short.
-func TestAlertsAreShortAndReadRawMetrics(t *testing.T) {
-	// These alerts have no recording rules, so each expression holds both the start and the end of an incident.
-	longer := map[string]int{"BotCSATLow": 1300, "BotTrafficStopped": 1500, "BotEvaluationScoreDropped": 1900}
-	cfg := Defaults()
-	cfg.Installation = nil // further labels lengthen every clause, but add nothing that a reader must work out
-	alerts, err := documentedRules(cfg)
-	require.NoError(t, err)
-	for _, a := range alerts {
-		assert.LessOrEqual(t, len(a.expr), cmp.Or(longer[a.Name], 900), a.uid())
-		require.NotRegexp(t, ":bot_|ALERTS", a.expr, a.Name)
-	}
+// Users can only review the rules if they are short.
+func TestDefaultRuleFilesAreSmall(t *testing.T) {
+	const grafanaCloudGroups = 35
+	// These rules cannot be shorter without losing a result. Lists of labels take more than a third of their text.
+	longer := map[string]int{"BotHandoverRateHigh": 725, "BotModelErrorsHigh": 734, "BotModelCostHigh": 749}
 	files, err := defaultFiles()
 	require.NoError(t, err)
-	for path, b := range files {
-		if strings.HasPrefix(path, rulesDir) {
-			require.NotRegexp(t, `interval: ([5-9]|\d\d+)m`, string(b), "%s: samples go stale after five minutes", path)
+	var size, groups, records int
+	for path, text := range files {
+		if !strings.HasPrefix(path, rulesDir) {
+			continue
+		}
+		require.NotRegexp(t, `interval: ([5-9]|\d\d+)m`, string(text), "%s: samples go stale after five minutes", path)
+		require.Empty(t, regexp.MustCompile(`\b(window|kpi):bot_\S+`).FindString(string(text)), path)
+		if path == rulesDir+"bot-recorded.yml" {
+			continue
+		}
+		var file ruleFile
+		require.NoError(t, yaml.Unmarshal(text, &file))
+		size += len(text)
+		groups += len(file.Groups)
+		for _, g := range file.Groups {
+			for _, r := range g.Rules {
+				assert.LessOrEqual(t, len(r.Expr), cmp.Or(longer[r.Alert], 700), "%s%s %v", r.Record, r.Alert, r.Labels)
+				if r.Record != "" {
+					records++
+				} else {
+					assert.NotContains(t, r.Expr, ":bot_", "%s must not depend on a recording rule", r.Alert)
+				}
+			}
 		}
 	}
+	assert.LessOrEqual(t, size, 110_000)
+	assert.LessOrEqual(t, records, 15)
+	assert.LessOrEqual(t, groups, grafanaCloudGroups)
 }
 
 func TestGrafanaProvisioningFileIsValid(t *testing.T) {
@@ -192,7 +208,6 @@ func TestGrafanaProvisioningFileIsValid(t *testing.T) {
 	_, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
 	require.Equal(t, len(alerts), n)
-	require.NotContains(t, text, "ALERTS", "Grafana does not write this series")
 }
 
 // expand expands an annotation as Grafana does. Unknown fields and functions fail the test.

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"go.yaml.in/yaml/v3"
 )
 
 // releasedWindows has the window labels that release 0.5.0 gave to the rules of each alert that now has a sensitivity.
@@ -159,7 +158,7 @@ func TestSensitivityNormalOptsATunedAlertIn(t *testing.T) {
 
 		optedIn := rulesNamed(t, name, forAllBots(name, tuning+", sensitivity: normal"))
 		want := windowsOf(untuned)
-		if name == "BotSegmentUnhealthy" { // the setting configures the older comparison
+		if !slices.Contains(want, fixed) { // the setting configures the older comparison
 			want = append(want, releasedWindows[name]...)
 		}
 		require.Equal(t, want, windowsOf(optedIn))
@@ -179,12 +178,7 @@ func TestSensitivityLowChangesOnlyTheComparisonWithUsualValues(t *testing.T) {
 		normal, low := rulesNamed(t, name, "{}"), rulesNamed(t, name, forAllBots(name, "sensitivity: low"))
 		require.Equal(t, windowsOf(normal), windowsOf(low))
 		for i, a := range normal {
-			switch {
-			case a.Labels["baseline"] == learned, name == "BotEvaluationScoreDropped":
-				require.NotEqual(t, a.expr, low[i].expr, a.uid())
-			default:
-				require.Equal(t, a.expr, low[i].expr, a.uid())
-			}
+			require.Equal(t, a.Labels["baseline"] == learned, a.expr != low[i].expr, a.uid())
 		}
 	})
 }
@@ -247,37 +241,6 @@ func TestSeverityAndPendingPeriodApplyToEveryRule(t *testing.T) {
 			}
 		}
 	})
-}
-
-// Two rules that record the same series would conflict.
-func TestOverridesShareTheRecordingRules(t *testing.T) {
-	config := "overrides:\n"
-	for i := range 12 {
-		values := []string{"sensitivity: low", "min_count: 77", "severity: info"}[i%3]
-		var alerts []string
-		for name := range releasedWindows {
-			alerts = append(alerts, name+": {"+values+"}")
-		}
-		config += fmt.Sprintf("- {bot: bot%d, alerts: {%s}}\n", i, strings.Join(alerts, ", "))
-	}
-	cfg, err := decodeConfig(config)
-	require.NoError(t, err)
-	files, err := Generate(cfg)
-	require.NoError(t, err)
-	var manifest prometheusRule
-	require.NoError(t, yaml.Unmarshal(files[operatorFile], &manifest))
-
-	recorded := map[string]bool{}
-	for _, g := range manifest.Spec.Groups {
-		require.LessOrEqual(t, len(g.Rules), maxGroupSize, g.Name)
-		for _, r := range g.Rules {
-			if series := fmt.Sprint(r.Record, r.Labels); r.Record != "" {
-				require.False(t, recorded[series], series)
-				require.NotContains(t, r.Expr, `bot="`, series)
-				recorded[series] = true
-			}
-		}
-	}
 }
 
 // Tuning either handover setting switches the other's comparison off, but is no override of its thresholds.

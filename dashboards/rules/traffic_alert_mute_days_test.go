@@ -27,6 +27,7 @@ overrides:
 	for _, bot := range []string{"once", "every year", "open"} { // 120 messages an hour for a week, then none
 		past.Load(t, 10*time.Minute, `bot_messages_total{job="j",instance="a",bot="`+bot+`",channel="web",sender="user"} 0+20x1000 20000x170`)
 	}
+	past = past.withBaselines(t, 10*time.Minute, 195*time.Hour)
 	noon, night, morning := 180*time.Hour, 191*time.Hour+40*time.Minute, 195*time.Hour // durations since January 1, 1970
 	firing := map[time.Duration]map[string]bool{noon: {}, night: {}, morning: {}}
 	for _, a := range alerts {

@@ -4,9 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // shopTraffic returns the series of a bot with 120 messages an hour by day, and 6 at night. From one hour of its life
@@ -29,44 +28,50 @@ type trafficChange struct {
 	factor      float64
 }
 
-func TestTrafficStoppedFiresOncePerOutage(t *testing.T) {
-	testutil.Slow(t)
-	const noon = 15*24 + 12
+// Alertmanager lets the shortest window suppress the others, so no other rule may fire before or after it.
+func TestTrafficStoppedNotifiesOncePerOutage(t *testing.T) {
+	const noon, step = 15*24 + 12, 5 * time.Minute
 	for name, c := range map[string]struct {
 		changes []trafficChange
-		until   Duration
-		want    []string
+		hours   float64 // until the alert resolves; 0 if it must not fire
 	}{
-		"two days":                     {[]trafficChange{{noon, noon + 48, 0}}, 18 * day, []string{"critical at 373h0m0s", "resolved at 421h0m0s"}},
-		"forever":                      {[]trafficChange{{noon, 1000, 0}}, 27 * day, []string{"critical at 373h0m0s", "resolved at 538h30m0s"}},
-		"a week after a campaign":      {[]trafficChange{{192, 216, 20}, {noon, 1000, 0}}, 16 * day, []string{"critical at 373h0m0s"}},
-		"two weeks after a holiday":    {[]trafficChange{{24, 48, 0}, {noon, 1000, 0}}, 16 * day, []string{"critical at 373h0m0s"}},
-		"quiet night after a campaign": {[]trafficChange{{180, 216, 20}, {361, 363, 0}}, 16 * day, nil},
+		"two days":                     {[]trafficChange{{noon, noon + 48, 0}}, 48},
+		"forever":                      {[]trafficChange{{noon, 1000, 0}}, 7 * 24},
+		"a week after a campaign":      {[]trafficChange{{192, 216, 20}, {noon, noon + 5, 0}}, 5},
+		"two weeks after a holiday":    {[]trafficChange{{24, 48, 0}, {noon, noon + 5, 0}}, 5},
+		"quiet night after a campaign": {[]trafficChange{{180, 216, 20}, {361, 363, 0}}, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			h := firingCase{interval: "5m", series: shopTraffic(c.changes...)}.history(t)
-			alerts := rulesNamed(t, "BotTrafficStopped", "alerts: {BotTrafficStopped: {for: 0s}}")
-			require.Equal(t, c.want, h.transitions(t, alerts, 15*day, c.until, 30*minute))
+			h := firingCase{interval: "5m", series: shopTraffic(c.changes...)}.history(t).withBaselines(t, step, 27*oneDay)
+			alerts := h.evaluate(t, rulesNamed(t, "BotTrafficStopped", "{}"), 15*oneDay, 27*oneDay, step)
+			if c.hours == 0 {
+				require.Empty(t, alerts)
+				return
+			}
+			require.NotEmpty(t, alerts)
+			first := alerts[0]
+			began := afterEpoch(noon * time.Hour)
+			assert.Equal(t, "50m critical", first.Labels.Get("window")+" "+first.Labels.Get("severity"))
+			assert.InDelta(t, 55, first.From.Sub(began).Minutes(), 5)
+			assert.InDelta(t, c.hours, first.Until.Sub(began).Hours(), 0.5)
+			for _, a := range alerts[1:] {
+				assert.False(t, a.Until.After(first.Until), "%s outlasts the first rule", a.Labels)
+			}
 		})
 	}
 }
 
-func TestTrafficStoppedDoesNotTakeMissingScrapesForSilence(t *testing.T) {
-	for name, c := range map[string]struct {
-		interval, series string
-		want             []string
-	}{
-		"slow scrapes": {"5m", userMessages + "0+100x400", nil},
-		"slow scrapes and an outage": {"5m", userMessages + "0+100x300 30000x5 30100+100x50",
-			[]string{"critical at 25h7m0s", "resolved at 25h45m0s"}},
-		"a long gap":  {"1m", userMessages + "0+20x1450 _x60 30200x2 30300+20x99; bot_exporter_ready 1x1450 _x60 1x200", nil},
-		"a short gap": {"1m", userMessages + "0+20x1500 _x7 30200x2 30300+20x99; bot_exporter_ready 1x1500 _x7 1x200", nil},
-		"the exporter fails during an outage": {"1m", userMessages + "0+20x1500 30000x15; bot_exporter_ready 1x1516",
-			[]string{"critical at 25h8m0s"}},
+func TestTrafficStoppedNeedsAnExporterThatIsUpToDate(t *testing.T) {
+	const silent = `bot_silence_seconds 600x60; bot_silence_usual_hourly_messages{onset="sudden"} 1000x60; ` + userMessages
+	for name, c := range map[string]struct{ series, want string }{
+		"an outage":            {silent + "9x60", "critical"},
+		"after a gap":          {silent + "9x15 _x9 9x35; bot_exporter_ready 1x15 _x9 1x35", "critical"},
+		"counting a backlog":   {silent + "0+9x60", ""},
+		"not ready":            {silent + "9x60; bot_exporter_ready 0x60", ""},
+		"only just ready":      {silent + "9x60; bot_exporter_ready 0x25 1x35", ""},
+		"a partition is alive": {silent + `9x60; bot_silence_seconds{instance="b"} 5x60`, ""},
 	} {
-		t.Run(name, func(t *testing.T) {
-			h := firingCase{interval: c.interval, series: c.series}.history(t)
-			require.Equal(t, c.want, h.transitions(t, rulesNamed(t, "BotTrafficStopped", "{}"), 25*hour, 26*hour, minute))
-		})
+		h := firingCase{interval: "1m", series: c.series}.history(t)
+		assert.Equal(t, c.want, h.notifications(t, rulesNamed(t, "BotTrafficStopped", "{}"), 25*minute, 30*minute, minute), name)
 	}
 }

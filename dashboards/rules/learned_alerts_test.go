@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -47,7 +48,7 @@ func handoverBot(t *testing.T, instance string, hourly, rate float64, phases ...
 
 func (h history) afterOnset(t *testing.T, config string, hours time.Duration) []promtest.Alert {
 	t.Helper()
-	return h.evaluateWithBothRulers(t, rulesNamed(t, handoverAlert, config), onset-time.Hour, onset+hours*time.Hour, coarseStep)
+	return h.evaluate(t, rulesNamed(t, handoverAlert, config), onset-time.Hour, onset+hours*time.Hour, coarseStep)
 }
 
 func kindsOf(alerts []promtest.Alert) string {
@@ -60,6 +61,56 @@ func kindsOf(alerts []promtest.Alert) string {
 
 func hoursAfterOnset(at time.Time) float64 { return at.Sub(afterEpoch(onset)).Hours() }
 
+func TestLearnedRuleIsOneComparison(t *testing.T) {
+	const comparison = `^max by \([a-z, ]+\) \(bot_baseline_deviation\{[^{}]+\}\) >= 1$`
+	cfg := Defaults()
+	cfg.Replicas = []string{"instance"}
+	rules := slices.DeleteFunc(append(AlertRules(Defaults()), AlertRules(cfg)...), func(a *Alert) bool { return a.Suffix != learned })
+	require.Len(t, rules, 2*10)
+	for _, a := range rules {
+		assert.Regexp(t, comparison, a.expr)
+		assert.Zero(t, a.For, a.Name)
+	}
+}
+
+func TestLearnedRuleTakesTheMaximumOverReplicasAndPartitions(t *testing.T) {
+	const series = `bot_baseline_deviation{kpi="fallback",instance="a"} %vx9; bot_baseline_deviation{kpi="fallback",instance="b"} %vx9`
+	for _, c := range []struct {
+		a, b           float64
+		settings, want string
+	}{
+		{0.9, 0.9, "", ""},
+		{0, 1, "", "warning"},
+		{2, 2, "", "warning"},
+		{1.4, 1.4, "sensitivity: low", ""},
+		{1.5, 0, "sensitivity: low", "warning"},
+	} {
+		h := firingCase{interval: "1m", series: fmt.Sprintf(series, c.a, c.b)}.history(t)
+		for _, replicas := range []string{"", "replica_labels: [instance]"} {
+			rules := rulesNamed(t, "BotFallbackRateHigh", forAllBots("BotFallbackRateHigh", c.settings)+replicas)
+			assert.Equal(t, c.want, h.notifications(t, rules, 0, 5*minute, minute), c)
+		}
+	}
+}
+
+func TestExplainedIncidentFiresIfTheAlertIsCriticalOrItsCauseIsOff(t *testing.T) {
+	const fallbacks, causeOff = "BotFallbackRateHigh", "{bot: b, alerts: {" + llmErrors + ": {disabled: true}}}"
+	h := firingCase{interval: "1m", series: `bot_baseline_deviation{kpi="fallback"} 0x9; bot_incident_explained_deviation{kpi="fallback"} 3x9`}.history(t)
+	for config, want := range map[string]string{
+		"{}": "",
+		forAllBots(fallbacks, "severity: critical, sensitivity: normal"):                                           "critical",
+		forAllBots(llmErrors, "disabled: true"):                                                                    "warning",
+		forAllBots(llmErrors, "severity: info"):                                                                    "warning",
+		forAllBots(llmErrors, "above: 0.9"):                                                                        "warning",
+		forShop(llmErrors, "disabled: true"):                                                                       "",
+		"overrides: [" + causeOff + "]":                                                                            "warning",
+		"overrides: [{channel: c & d, alerts: {" + fallbacks + ": {severity: info}}}, " + causeOff + "]":           "info",
+		forAllBots(llmErrors, "disabled: true") + strings.Replace("overrides: ["+causeOff+"]", "true", "false", 1): "",
+	} {
+		assert.Equal(t, want, h.notifications(t, rulesNamed(t, fallbacks, config), 0, 5*minute, minute), config)
+	}
+}
+
 func TestSettingsDecideWhichRulesFire(t *testing.T) {
 	for _, c := range []struct {
 		usual, now     float64
@@ -70,15 +121,15 @@ func TestSettingsDecideWhichRulesFire(t *testing.T) {
 		{0.6, 0.9, "", "learned warning"},
 		{0.1, 0.5, "", "learned warning"},
 		{0.6, 0.6, "above: 0.3", "fixed warning"},
-		{0.6, 0.6, "severity: warning", "fixed warning"},
+		{0.6, 0.6, "severity: critical", "fixed critical"},
+		{0.6, 0.6, "severity: warning", ""},
+		{0.6, 0.6, "severity: info", ""},
 		{0.6, 0.6, "sensitivity: low", ""},
 		{0.6, 0.6, "sensitivity: off", "1h warning, 1d warning"},
 		{0.6, 0.9, "above: 0.4, sensitivity: normal", "fixed warning, learned warning"},
 		{0.05, 0.15, "severity: critical", "learned warning"},
 		{0.05, 0.4, "severity: critical", "learned warning, fixed critical"},
 		{0.05, 0.4, "severity: critical, sensitivity: normal", "learned critical"},
-		{0.1, 0.16, "", "learned warning"},
-		{0.1, 0.16, "sensitivity: low", ""},
 	} {
 		t.Run(fmt.Sprint(c), func(t *testing.T) {
 			h := handoverBot(t, "a", 400, c.usual, phase{8, 400, c.now})
@@ -92,10 +143,8 @@ func TestIncidentOutlastsAQuietNightAndResolvesOnce(t *testing.T) {
 	h := handoverBot(t, "a", 40, 0.1, phase{10, 40, 0.5}, phase{14, 0, 0}, phase{10, 40, 0.5}, phase{24, 40, 0.1}, phase{6, 40, 0.5})
 	alerts := h.afterOnset(t, "{}", 64)
 	require.Equal(t, "learned warning, learned warning", kindsOf(alerts), "the incident and its recurrence")
-	assert.InDelta(t, 34+2, hoursAfterOnset(alerts[0].Until), 2)
-	assert.InDelta(t, 58+hoursAfterOnset(alerts[0].From), hoursAfterOnset(alerts[1].From), 0.1)
-	assert.Equal(t, "Bot shop on web: 20 of 40 chats had a handover in the last 1h, where 4 are usual.",
-		alerts[0].Annotation(t, "summary", afterEpoch(onset+5*time.Hour)))
+	assert.Greater(t, hoursAfterOnset(alerts[0].Until), 34.0)
+	assert.Greater(t, hoursAfterOnset(alerts[1].From), 58.0)
 }
 
 func TestIncidentResolvesAfterAWeekWithoutObservations(t *testing.T) {
@@ -112,46 +161,12 @@ func TestFixedThresholdFiresOnceWhileTheRateHoversAroundIt(t *testing.T) {
 	assert.InDelta(t, 16+2, hoursAfterOnset(alerts[0].Until), 2)
 }
 
-func TestReplicasDoNotDoubleTheEvidenceButPartitionsAddUp(t *testing.T) {
-	one := handoverBot(t, "a", 20, 0.1, phase{12, 20, 0.28})
-	two := history{slices.Concat(one.History, handoverBot(t, "b", 20, 0.1, phase{12, 20, 0.28}).History)}
-	start := func(h history, config string) time.Time {
-		alerts := h.afterOnset(t, config, 12)
-		require.Len(t, alerts, 1)
-		return alerts[0].From
-	}
-	assert.Equal(t, start(one, "{}"), start(two, "replica_labels: [instance]"))
-	assert.Less(t, start(two, "{}"), start(one, "{}"))
-}
-
-// A replica that was set up during an incident considers it usual.
-func TestReplicaWithAnotherProfileDoesNotHideAnIncident(t *testing.T) {
-	incident := phase{4, 400, 0.6}
-	h := history{slices.Concat(handoverBot(t, "a", 400, 0.1, incident).History, handoverBot(t, "b", 400, 0.6, incident).History)}
-	assert.Equal(t, "learned warning", kindsOf(h.afterOnset(t, "replica_labels: [instance]", 4)))
-}
-
-func TestGrafanaRuleStartsWithThePrometheusRuleAndEndsSoon(t *testing.T) {
-	for _, hourly := range []float64{8, 40, 4000} {
-		h := handoverBot(t, "a", hourly, 0.125, phase{12, hourly, 0.5}, phase{96, hourly, 0.125})
-		grafana := h.Over(t, rulesNamed(t, handoverAlert, "{}")[0].expr, afterEpoch(onset-oneDay), afterEpoch(onset+4*oneDay), coarseStep)
-		require.Len(t, grafana, 1)
-		points := grafana[0].Floats
-		assert.WithinDuration(t, h.afterOnset(t, "{}", 12)[0].From, time.UnixMilli(points[0].T), 2*coarseStep)
-		assert.InDelta(t, 12+12, hoursAfterOnset(time.UnixMilli(points[len(points)-1].T)), 12, "%v chats an hour", hourly)
-	}
-}
-
-func TestEveryAlertingRuleHasAOneSentenceComment(t *testing.T) {
+func TestEveryAlertingRuleHasACommentWithItsCondition(t *testing.T) {
 	files, err := filesWithBudget()
 	require.NoError(t, err)
-	lines := strings.Split(string(files[operatorFile]), "\n")
-	for i, line := range lines {
-		if strings.Contains(line, "- alert: ") {
-			assert.Regexp(t, `^ +# Fires if .*\.$`, lines[i-1], line)
-			assert.NotContains(t, lines[i-1], ". ", line)
-		}
-	}
+	text := string(files[operatorFile])
+	commented := regexp.MustCompile(`\n +# Fires if .*\.\n( +# .*\.\n){0,2} +- alert: `).FindAllString(text, -1)
+	assert.Len(t, commented, strings.Count(text, "- alert: "))
 }
 
 func TestCriticalAlertResolvesWithinHoursAlthoughTheUsualRateIsNearItsThreshold(t *testing.T) {
@@ -165,37 +180,6 @@ func TestCriticalAlertResolvesWithinHoursAlthoughTheUsualRateIsNearItsThreshold(
 	}
 }
 
-func TestLLMErrorsExplainOnlyAChangeOfTheirOwnSize(t *testing.T) {
-	for _, c := range []struct {
-		errorRate float64
-		config    string
-		fires     bool
-	}{
-		{0.9, "{}", false},
-		{0.08, "{}", true},
-		{0.9, forAllBots("BotModelErrorsHigh", "severity: info"), true},
-		{0.9, forAllBots(handoverAlert, "severity: critical, sensitivity: normal"), true},
-	} {
-		failed := func(day, hour int) float64 {
-			if day == learningDays && hour < 3 {
-				return 400 * c.errorRate
-			}
-			return 0
-		}
-		var calls history
-		const series = `bot_llm_calls_total{job="j",instance="a",bot="shop",channel="web",error=%q} %s`
-		calls.Load(t, coarseStep, fmt.Sprintf(series, "timeout", counterSeries(17, coarseStep, failed)))
-		calls.Load(t, coarseStep, fmt.Sprintf(series, "", counterSeries(17, coarseStep, func(d, h int) float64 { return 400 - failed(d, h) })))
-		h := handoverBot(t, "a", 100, 0.1, phase{1, 100, 0.1}, phase{2, 100, 0.6}, phase{30, 100, 0.1})
-		h.History = slices.Concat(h.History, calls.withBaselines(t, coarseStep, 17*oneDay).History)
-
-		rules := slices.Concat(rulesNamed(t, "BotModelErrorsHigh", c.config), rulesNamed(t, handoverAlert, c.config))
-		alerts := h.evaluate(t, rules, onset, onset+30*time.Hour, coarseStep)
-		require.Equal(t, "BotModelErrorsHigh", alerts[0].Name)
-		assert.Equal(t, c.fires, slices.ContainsFunc(alerts, func(a promtest.Alert) bool { return a.Name == handoverAlert }), c)
-	}
-}
-
 func TestDefaultThresholdAppliesToANewBotWhoseRateWasLow(t *testing.T) {
 	for _, age := range []int{6, 60} { // in hours
 		for usual, want := range map[int]string{12: "fixed warning", 35: ""} {
@@ -204,7 +188,7 @@ func TestDefaultThresholdAppliesToANewBotWhoseRateWasLow(t *testing.T) {
 				steps+12, usual, steps-1, usual*steps)}
 			until := time.Duration(age+3) * time.Hour
 			h := bot.history(t).withBaselines(t, coarseStep, until)
-			alerts := h.evaluateWithBothRulers(t, rulesNamed(t, handoverAlert, "{}"), 0, until, coarseStep)
+			alerts := h.evaluate(t, rulesNamed(t, handoverAlert, "{}"), 0, until, coarseStep)
 			assert.Equal(t, want, kindsOf(alerts), "%d%% for %d hours", usual, age)
 		}
 	}

@@ -1,0 +1,52 @@
+package rules
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/prometheus/prometheus/model/labels"
+	"github.com/prometheus/prometheus/promql"
+	"github.com/stretchr/testify/assert"
+)
+
+// incidentGauges returns the series with which one exporter describes an incident.
+func incidentGauges(matchers string, start, observations, observed, expected float64) string {
+	return fmt.Sprintf("bot_incident_start_timestamp_seconds{%s} %v; bot_incident_observations{%[1]s} %[3]v; "+
+		"bot_incident_observed{%[1]s} %[4]v; bot_incident_expected{%[1]s} %[5]v;", matchers, start, observations, observed, expected)
+}
+
+func TestSummaryAndLinkStateTheFactsOfTheIncident(t *testing.T) {
+	const (
+		up, down = `kpi="handover",direction="up"`, `kpi="handover",direction="down"`
+		tool     = `kpi="tool_errors",tool="50%"`
+		since    = " since Jan 1 04:00 UTC, where "
+		link     = "&from=3600000&to=now"
+	)
+	rise := incidentGauges(up, 14400, 120, 41, 15.2)
+	another := incidentGauges(up+`,instance="b"`, 15000, 100, 30, 12)
+	closed := incidentGauges(up+`,instance="c"`, 0, 0, 0, 0)
+	fall := incidentGauges(down, 14400, 300, 0, 30)
+	for name, c := range map[string]struct{ alert, config, series, summary, link string }{
+		"a rate":     {handoverAlert, "{}", rise + fall, "41 of 120 chats had a handover" + since + "15 are usual.", link},
+		"a fall":     {fellAlert, "{}", rise + fall, "0 of 300 chats had a handover" + since + "30 are usual.", link},
+		"partitions": {handoverAlert, "{}", rise + another + closed, "71 of 220 chats had a handover" + since + "27 are usual.", link},
+		"replicas": {handoverAlert, "replica_labels: [instance]", rise + another + closed,
+			"41 of 120 chats had a handover" + since + "15 are usual.", link},
+		"a tool": {"BotToolErrorsHigh", "{}", incidentGauges(tool, 14400, 20, 9, 1) + incidentGauges(`kpi="tool_errors",tool="b"`, 9, 9, 9, 9),
+			"9 of 20 calls failed" + since + "1 is usual.", link},
+		"ratings": {"BotCSATDropped", "{}", incidentGauges(`kpi="csat"`, 14400, 40, 110, 168),
+			"40 CSAT ratings averaged 2.75" + since + "4.20 is usual.", link},
+		"no query results": {handoverAlert, "{}", "", "the chat handover rate is higher than usual.", "&from=now-1d&to=now"},
+		"just ended":       {handoverAlert, "{}", closed, "the chat handover rate is higher than usual.", "&from=now-1d&to=now"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := firingCase{interval: "1m", series: c.series}.history(t)
+			annotations := rulesNamed(t, c.alert, c.config)[0].prometheusRule(Defaults()).Annotations
+			firing := promql.Sample{Metric: labels.FromStrings("job", "j", "bot", "b", "channel", "c & d", "tool", "50%")}
+			_, summary, _ := strings.Cut(h.expandAnnotation(t, annotations["summary"], firing), "b on c & d: ")
+			assert.Equal(t, c.summary, summary)
+			assert.Contains(t, h.expandAnnotation(t, annotations["dashboard_url"], firing), c.link)
+		})
+	}
+}
