@@ -56,7 +56,7 @@ receivers:
     #   - api_url_file: /etc/alertmanager/slack
     #     channel: "#assistant"
     #     send_resolved: true
-    #     # The title and the text escape &, < and >. Otherwise, a topic named <!channel> would notify everyone in the channel.
+    #     # The title and the text escape &, < and >. Otherwise, a segment named <!channel> would notify everyone in the channel.
     #     title: &headline '{{ if eq .Status "resolved" }}Resolved: {{ end }}{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.summary | reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" | reReplaceAll ">" "&gt;" }}'
     #     fallback: *headline   # shown in mobile push notifications
     #     color: '{{ if eq .Status "resolved" }}good{{ else if eq .CommonLabels.severity "warning" }}warning{{ else }}danger{{ end }}'
@@ -65,7 +65,7 @@ receivers:
     # msteamsv2_configs: &teams
     #   - webhook_url_file: /etc/alertmanager/teams
     #     send_resolved: true
-    #     # The title and the text escape Markdown. Otherwise, a topic named [Sign in](https://example.org) would become a link.
+    #     # The title and the text escape Markdown. Otherwise, a segment named [Sign in](https://example.org) would become a link.
     #     # Teams shows all titles of firing alerts in red, so an emoji indicates the severity.
     #     title: '{{ if eq .Status "resolved" }}Resolved: {{ else if eq .CommonLabels.severity "warning" }}🟡 {{ else }}🔴 {{ end }}{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.summary | reReplaceAll `[\\\x60*_~\[\]<>&]` `\$0` | reReplaceAll `\]\(` `]\(` }}'
     #     text: '{{ range $i, $a := or .Alerts.Firing .Alerts }}{{ $text := .Annotations.description }}{{ if $i }}{{ $text = .Annotations.summary }}{{ end }}{{ $text | reReplaceAll `[\\\x60*_~\[\]<>&]` `\$0` | reReplaceAll `\]\(` `]\(` }}{{ with .Annotations.runbook_url }} [What to do]({{ . }}){{ end }}{{ with .Annotations.dashboard_url }} · [Dashboard]({{ . }}){{ end }}{{ "\n\n" }}{{ end }}'
@@ -122,7 +122,8 @@ inhibit_rules:
   - source_matchers: ['alertname="BotSilent"']
     target_matchers: ['alertname="BotChatsAbandoned"', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel]
-  # An alert suppresses the less severe alerts with the same name and subject.
+  # An alert suppresses the less severe alerts with the same name and subject. Keep these rules and those below, or one
+  # long outage notifies you for each window of BotTrafficStopped.
   - source_matchers: ['alertname=~"Bot.*"', 'severity="critical"']
     target_matchers: ['alertname=~"Bot.*"', 'severity="warning"']
     equal: [alertname, cluster, namespace, job, bot, channel, tool, kind, segment, outcome, evaluator, instance]
