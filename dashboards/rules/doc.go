@@ -17,7 +17,8 @@
 // recording_rules.go.
 //
 // An alert has the same expression in Prometheus, in Grafana and in backtests. The exporter detects
-// and remembers incidents (see package baseline), so no alert needs a recording rule.
+// and remembers incidents (see package baseline), so no alert needs a recording rule. The rules
+// that read its gauges are in learned_alerts.go, and their fixed thresholds in rate_alerts.go.
 //
 // The package contains no metric names as strings, does no I/O and knows nothing about the layout
 // of dashboards. By convention, the UID of an alert's dashboard is "bot-" followed by the alert's

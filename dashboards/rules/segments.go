@@ -125,7 +125,8 @@ func (r segmentRule) baseline(s promql.Scope) promql.Expr {
 func (r segmentRule) baselineAnnotation(b *builder) string {
 	s := printfScope(b.scope)
 	ago := r.baselineEnd().window()
-	rates := affectedChats(s).Ago(ago).Increase(baselineWindow).Sum(segmentOutcome).Per(engagedChats(s).Ago(ago).Increase(baselineWindow).Sum())
+	affected := affectedChats(s).Ago(ago).Increase(baselineWindow).Sum(segmentOutcome)
+	rates := affected.Per(engagedChats(s).Ago(ago).Increase(baselineWindow).Sum())
 	return declareSubject(r.perSegment) + withQuery(rates) + `{{ range . }}{{ if eq (label "outcome" .) $labels.outcome }}` +
 		" In the week before, the rate was {{ value . | " + percentFormat + " }}.{{ end }}{{ end }}{{ end }}"
 }

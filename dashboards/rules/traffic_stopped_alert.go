@@ -69,7 +69,7 @@ func (t trafficAlert) silence() promql.Expr {
 
 func (t trafficAlert) addHourly(w Duration, above float64, onset string) {
 	usual := t.sel.scope.Of(collectors.SilenceUsual).Is(collectors.SilenceOnset, onset).Now().Sum(t.sel.perBot()...)
-	threshold := fmt.Sprintf("At this time yesterday or last week, the bot must have received more than %s messages per hour", formatNumber(above))
+	threshold := "At this time yesterday or last week, the bot must have received more than " + formatNumber(above) + " messages per hour"
 	if onset == collectors.SuddenOnset {
 		threshold += ". It must also have had traffic earlier in the day"
 	}
