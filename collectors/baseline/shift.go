@@ -11,7 +11,7 @@ var referenceValues = [...]float64{0.5, 1.2, 3}
 type overdue struct{ before, after float64 }
 
 // watchShift looks for a KPI that is higher than usual by more than chance and an ordinary bad day explain.
-func (d *detector) watchShift(latest *evidence, late overdue, margin float64) {
+func (d *detector) watchShift(latest *evidence, late overdue, spec *Spec) {
 	minute := latest.since
 	if d.incident.isOpen() && d.incident.hasRecovered(latest) {
 		d.close(minute)
@@ -29,16 +29,16 @@ func (d *detector) watchShift(latest *evidence, late overdue, margin float64) {
 			*r = run{}
 			continue
 		}
-		if deviation := r.deviation(late.after); deviation > highest {
+		if deviation := r.deviation(late.after, spec.Spare); deviation > highest {
 			highest = deviation
 			clearest = &r.evidence
 		}
 	}
-	d.report(minute, highest/(1+margin), clearest)
+	d.report(minute, highest/(1+spec.Margin), clearest)
 }
 
 // deviation returns the run's excess as a multiple of what chance and an ordinary bad day explain together.
-func (r *run) deviation(overdueNow float64) float64 {
+func (r *run) deviation(overdueNow, spare float64) float64 {
 	const (
 		continuity = 0.5
 		// These are the limits for a run of one day, in standard deviations and in tolerances. A shorter run has more chances
@@ -47,7 +47,7 @@ func (r *run) deviation(overdueNow float64) float64 {
 		toleranceLimit, toleranceSlope = 0.9, 0.1
 	)
 	inherited := max(r.overdue-overdueNow, 0) // these failures belong to observations before the run
-	excess := r.excess() - continuity - inherited
+	excess := r.excess() - continuity - spare - inherited
 	if r.count == 0 || excess <= 0 {
 		return 0
 	}

@@ -32,8 +32,10 @@ type Spec struct {
 	Name  string
 	Scale Scale
 	Tests []Test // at most MaxTests
-	// Margin is the share by which the deviation is made harder to reach, for a KPI that has many subjects in each bot.
+	// Margin is the share by which an incident needs more evidence. It leaves most of a bot's false alarms to its main KPIs.
 	Margin float64
+	// Spare is a number of failures that are never evidence, because one user can cause them.
+	Spare float64
 	// Lags says that a failure follows its observation by some minutes, as a handover follows the start of its chat.
 	Lags bool
 
@@ -124,10 +126,10 @@ func (s *Subject) judge() (opened bool) {
 	for i, test := range s.spec.Tests {
 		switch test {
 		case Worse:
-			s.detectors[i].watchShift(&latest, late, s.spec.Margin)
+			s.detectors[i].watchShift(&latest, late, s.spec)
 		case Better:
 			mirrored := latest.mirrored()
-			s.detectors[i].watchShift(&mirrored, late, s.spec.Margin)
+			s.detectors[i].watchShift(&mirrored, late, s.spec)
 		case Collapse:
 			s.detectors[i].watchCollapse(latest, usual.floor)
 		}
