@@ -146,11 +146,15 @@ func (c Config) markStandalone() {
 	}
 }
 
-// causeIsOff reports whether an alert that could explain the given alert notifies nobody of its incidents.
+// causeIsOff reports whether an alert that could explain the given alert may notify nobody of an incident.
 func (a Alerts) causeIsOff(spec alertSpec) bool {
 	return slices.ContainsFunc(spec.causes, func(key string) bool {
 		s := a[key]
-		return s != nil && (s.common().Disabled || s.common().Severity == info || sensitivityOf(s) == sensitivityOff)
+		if s == nil {
+			return false
+		}
+		skipsIncidents := sensitivityOf(s) == sensitivityOff || sensitivityOf(s) == sensitivityLow
+		return s.common().Disabled || s.common().Severity == info || skipsIncidents
 	})
 }
 

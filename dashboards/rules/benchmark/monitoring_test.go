@@ -132,7 +132,7 @@ func (m monitoring) scrapeCounters(t *testing.T, channel labels.Labels, a *activ
 }
 
 func (m monitoring) scrapeGauges(e *exporter, minutes int) (history promtest.History) {
-	gauges := slices.DeleteFunc(e.gauges, func(g gauge) bool { return !m.rules.Reads(g.labels) })
+	gauges := slices.DeleteFunc(e.gauges, func(g gauge) bool { return !m.rules.Reads(g.labels) && !logNotifications })
 	values := make([][]float64, len(gauges))
 	for minute := range minutes {
 		if minute%m.scrapeInterval == 0 {
