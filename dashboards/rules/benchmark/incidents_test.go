@@ -52,7 +52,7 @@ var incidents = []incident{
 var knownMisses = map[string][]int{
 	"Handovers 11% → 22%":             {100},
 	"CSAT 4.2 → 3.0":                  {100},
-	"CSAT 4.2 → 3.7":                  {100, 1_000},
+	"CSAT 4.2 → 3.7":                  {100},
 	"Segment not contained 18% → 85%": {100, 1_000},
 }
 

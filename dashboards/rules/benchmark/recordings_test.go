@@ -54,7 +54,7 @@ func TestRecordingsAreQuietUntilAnIncidentIsPlanted(t *testing.T) {
 		})
 	}
 	fmt.Printf("\n%s\nThe recordings cause %d notifications, and %d of %d incidents are notified in time.\n\n", table, total, inTime, planted)
-	assert.LessOrEqual(t, total, 25, "notifications without an incident")
+	assert.LessOrEqual(t, total, 18, "notifications without an incident")
 	if ran == len(recordings) {
 		// The goal is 18, but ordinary days of the queued series are as bad as the incidents, and gojek has few ratings.
 		assert.GreaterOrEqual(t, inTime, 15, "incidents that are notified in time")
