@@ -155,14 +155,9 @@ func (e *Evaluation) elapsed(from, to int) time.Duration {
 }
 
 func (e *Evaluation) evaluateRule(t testing.TB, r *rule, steps span) {
-	visible := view{e, r, steps}
-	if visible.isEmpty(r.parsed) {
-		e.store(t, r, steps, nil)
-		return
-	}
 	options := promql.NewPrometheusQueryOpts(false, e.lookback())
 	from, until := e.timeOf(steps.start), e.timeOf(steps.end-1)
-	query, err := engine.NewRangeQuery(t.Context(), visible, options, r.Expr, from, until, e.server.Interval)
+	query, err := engine.NewRangeQuery(t.Context(), view{e, r, steps}, options, r.Expr, from, until, e.server.Interval)
 	require.NoError(t, err, r.Expr)
 	defer query.Close()
 	shortenAlertRanges(query)

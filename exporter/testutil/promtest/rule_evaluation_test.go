@@ -94,10 +94,10 @@ func TestEvaluationAgreesWithPromtool(t *testing.T) {
 	require.NoError(t, err, "%s", out)
 }
 
-func TestRecordingRulesOfOtherKPIsAreNotLoaded(t *testing.T) {
-	rules := LoadRules(t, exampleFiles, "Plain")
-	assert.True(t, rules.Reads(labels.FromStrings("__name__", "level", "kpi", "a")))
-	assert.False(t, rules.Reads(labels.FromStrings("__name__", "level", "kpi", "b")))
+func TestOnlyTheInputsOfTheSelectedAlertsAreRead(t *testing.T) {
+	level := labels.FromStrings("__name__", "level", "kpi", "a")
+	assert.True(t, LoadRules(t, exampleFiles, "Plain").Reads(level), "a recording rule reads it for the alert")
+	assert.False(t, LoadRules(t, exampleFiles, "Old").Reads(labels.FromStrings("__name__", "high")))
 }
 
 func TestAlertExpiresDuringDowntimeAndIsPendingAfterIt(t *testing.T) {

@@ -17,10 +17,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-const (
-	alertsMetric = "ALERTS"
-	kpiLabel     = "kpi" // distinguishes the series that several groups record under one name
-)
+const alertsMetric = "ALERTS"
 
 // Rules holds alerting rules and the recording rules that they need. Parallel tests can share it.
 type Rules struct {
@@ -111,8 +108,7 @@ func withInputs(rules, candidates []*rule) []*rule {
 	list := slices.Clone(rules)
 	for i := 0; i < len(list); i++ {
 		for _, candidate := range candidates {
-			needed := list[i].reads(candidate) || list[i].quotes(candidate)
-			if needed && !slices.Contains(list, candidate) {
+			if list[i].reads(candidate) && !slices.Contains(list, candidate) {
 				list = append(list, candidate)
 			}
 		}
@@ -143,19 +139,6 @@ func (r *rule) interval() time.Duration { return cmp.Or(time.Duration(r.group.In
 // reads reports whether r's expression may select a series that the other rule writes.
 func (r *rule) reads(other *rule) bool { return slices.ContainsFunc(r.selectors, other.mayWrite) }
 
-// quotes reports whether r's annotations name the series that another rule of its group records.
-func (r *rule) quotes(other *rule) bool {
-	if other.Record == "" || other.group != r.group {
-		return false
-	}
-	for _, text := range r.Annotations {
-		if strings.Contains(text, other.Record) {
-			return true
-		}
-	}
-	return false
-}
-
 func (r *rule) mayWrite(selector []*labels.Matcher) bool {
 	for _, m := range slices.Backward(selector) { // the metric name is last, and rules out most rules
 		values := r.labelValues(m.Name)
@@ -176,23 +159,8 @@ func (r *rule) labelValues(name string) []string {
 		return []string{r.Alert}
 	case isSet && !isTemplate(text):
 		return []string{text}
-	case name == kpiLabel:
-		return r.selectedKPIs()
 	}
 	return nil
-}
-
-func (r *rule) selectedKPIs() (kpis []string) {
-	for _, m := range slices.Concat(r.selectors...) {
-		if m.Name != kpiLabel {
-			continue
-		}
-		if m.Type != labels.MatchEqual {
-			return nil
-		}
-		kpis = append(kpis, m.Value)
-	}
-	return kpis
 }
 
 func isTemplate(text string) bool { return strings.Contains(text, "{{") }
