@@ -25,37 +25,46 @@ func (s *Subject) Silence(now int64) Silence {
 	if silence.Length > maxIdle*time.Minute {
 		return silence
 	}
-	first := s.last / int64(time.Hour)
-	last := (s.last + int64(silence.Length)) / int64(time.Hour)
-	for hour := first; hour <= last; hour++ {
-		usual, interrupted := s.profile.usualCount(hour, first)
+	from := float64(s.last) / float64(time.Hour)
+	until := from + silence.Length.Hours()
+	for hour := math.Floor(from); hour <= until; hour++ {
+		silent := partOfHour{hour: int64(hour), from: max(from-hour, 0), until: min(until-hour, 1)}
+		usual, interrupted := s.profile.usualCount(silent, int64(from))
 		silence.Usual = max(silence.Usual, usual)
 		silence.Interrupted = max(silence.Interrupted, interrupted)
 	}
 	return silence
 }
 
+// partOfHour is the part of an hour between two fractions of it.
+type partOfHour struct {
+	hour        int64
+	from, until float64
+}
+
 // usualCount returns the values of a [Silence] for one of its hours.
-func (p *Profile) usualCount(hour, silentSince int64) (usual, interrupted float64) {
+func (p *Profile) usualCount(silent partOfHour, silentSince int64) (usual, interrupted float64) {
 	const (
 		busyHours   = 3   // an interruption follows at least this many hours' worth of observations
-		closedShare = 0.1 // a weekday with less than this share of the day before is a day off
+		closedShare = 0.1 // a time with less than this share of yesterday's count is a weekly closure
 	)
-	yesterday, _ := p.leastAround(hour - hoursPerDay)
-	lastWeek, hasLastWeek := p.leastAround(hour - hoursPerWeek)
-	weekBefore, hasWeekBefore := p.leastAround(hour - 2*hoursPerWeek)
-	dayBeforeLastWeek, hasDayBefore := p.leastAround(hour - hoursPerWeek - hoursPerDay)
-	if !hasDayBefore {
-		dayBeforeLastWeek = yesterday
+	yesterday, _ := p.leastAround(silent, hoursPerDay)
+	lastWeek, hasLastWeek := p.leastAround(silent, hoursPerWeek)
+	weekBefore, hasWeekBefore := p.leastAround(silent, 2*hoursPerWeek)
+	wasClosed := hasWeekBefore && max(lastWeek, weekBefore) < closedShare*yesterday
+	if hasLastWeek && !hasWeekBefore { // a single gap must have been long, or it may have been an outage
+		wasClosed = p.countAfter(silentSince-hoursPerWeek) < closedShare*p.countAfter(silentSince-hoursPerDay)
 	}
-	if hasLastWeek && max(lastWeek, weekBefore) < closedShare*dayBeforeLastWeek {
+	// If the bot had almost no traffic before that either, it was on holiday then, or has grown since.
+	beganAlike := p.countBefore(silentSince-hoursPerWeek) >= closedShare*p.countBefore(silentSince)
+	if wasClosed && beganAlike {
 		yesterday = 0
 	}
 
 	// Yesterday may have been another kind of day, so it counts only if today began alike.
-	justBefore := p.countIn(hour-6, hour)
+	justBefore := p.countBefore(silent.hour)
 	usual = max(lastWeek, min(yesterday, justBefore))
-	interrupted = max(min(lastWeek, p.countIn(hour-12, hour)/busyHours), min(yesterday, justBefore/busyHours))
+	interrupted = max(min(lastWeek, p.countIn(silent.hour-12, silent.hour)/busyHours), min(yesterday, justBefore/busyHours))
 	if hasWeekBefore { // a campaign yesterday or last week was an exception
 		lastRate := max(p.at(silentSince).count, p.at(silentSince-1).count)
 		interrupted = min(interrupted, max(2*weekBefore, float64(lastRate)))
@@ -63,16 +72,31 @@ func (p *Profile) usualCount(hour, silentSince int64) (usual, interrupted float6
 	return usual, interrupted
 }
 
-// leastAround returns the lowest count within two hours of an hour, which allows for a change of the clocks. It returns
-// false if the profile does not reach back that far.
-func (p *Profile) leastAround(hour int64) (count float64, known bool) {
-	const reach = 2
-	count = math.Inf(1)
-	for h := hour - reach; h <= hour+reach; h++ {
-		count = min(count, float64(p.at(h).count))
+// leastAround returns the lowest hourly count around the same time some hours ago. The clocks may have changed since
+// then, so it is 0 unless the traffic began over an hour earlier and ended over an hour later. It returns false if the
+// profile does not reach back that far.
+func (p *Profile) leastAround(t partOfHour, ago int64) (least float64, known bool) {
+	const (
+		margin      = 0.3 // of an hour, because the count of an hour tells only roughly how much of it had traffic
+		aroundBreak = 1.4 // two hours with less than this many hours' worth of observations had a break
+	)
+	hour := t.hour - ago
+	known = hour-2 >= p.firstHour()
+	count := func(offset int64) float64 { return float64(p.at(hour + offset).count) }
+	previous, same, next := count(-1), count(0), count(1)
+	if previous+same < aroundBreak*min(count(-2), next) || same+next < aroundBreak*min(previous, count(2)) {
+		return 0, known
 	}
-	return count, hour-reach >= p.firstHour()
+	earlier := count(-2) + max(previous-(1-t.until+margin)*same, 0)
+	later := count(2) + max(next-(t.from+margin)*same, 0)
+	return min(earlier, previous, same, next, later), known
 }
+
+// countBefore returns the number of observations in an hour and the six hours before it.
+func (p *Profile) countBefore(hour int64) float64 { return p.countIn(hour-6, hour) }
+
+// countAfter returns the number of observations in the second to fourth hour after an hour.
+func (p *Profile) countAfter(hour int64) float64 { return p.countIn(hour+2, hour+4) }
 
 // countIn returns the number of observations from one hour through another.
 func (p *Profile) countIn(first, last int64) (count float64) {
