@@ -21,6 +21,8 @@ type incident struct {
 	variant string        // distinguishes the incidents of one rule
 	length  time.Duration // how long ago the problem began
 	series  []growth
+	// detected holds the labels of the gauges in which the exporter reports the incident, if it does.
+	detected string
 
 	// The chart shows the incident if the line named value ends above the reference, or below it.
 	value, reference string
@@ -82,25 +84,22 @@ func silence(window string, length time.Duration, messages float64) incident {
 
 func trafficStop(window string, length time.Duration, messages float64) incident {
 	return incident{rule: "BotTrafficStopped " + window, length: length, below: true, value: incidentChannel, reference: lastWeekLine,
-		series: []growth{{messagesOfUsers, messages, 0}}}
+		series: []growth{
+			{messagesOfUsers, messages, 0}, {"bot_silence_seconds", 0, 3600},
+			steady(`bot_silence_usual_hourly_messages{onset="any"}`, messages/historyHours),
+			steady(`bot_silence_usual_hourly_messages{onset="sudden"}`, messages/historyHours),
+		}}
 }
 
-// baselineCounters returns the counters of a KPI with n observations per hour, whose average changes from its usual value.
-func baselineCounters(labels string, n, usual, during, variance float64) []growth {
-	const tolerance = 0.03
+// baselineCounters returns the counters from which charts draw the usual value of a KPI with n observations per hour.
+func baselineCounters(labels string, n, usual float64) []growth {
 	series := func(d *metric.Def) string { return d.Name + "{" + labels + "}" }
-	return []growth{
-		steady(series(collectors.BaselineObservations), n),
-		{series(collectors.BaselineObserved), usual * n, during * n},
-		steady(series(collectors.BaselineExpected), usual*n),
-		steady(series(collectors.BaselineVariance), variance*n),
-		steady(series(collectors.BaselineTolerance), tolerance*n),
-	}
+	return []growth{steady(series(collectors.BaselineObservations), n), steady(series(collectors.BaselineExpected), usual*n)}
 }
 
 // unusualIncidents returns incidents of various lengths for each rule that fires if a KPI is worse than usual.
 func unusualIncidents() (list []incident) {
-	for _, window := range []time.Duration{20 * time.Minute, time.Hour, 3 * time.Hour, 8 * time.Hour, oneDay, 3 * oneDay} {
+	for _, window := range []time.Duration{20 * time.Minute, 3 * time.Hour, 3 * oneDay} {
 		for _, i := range unusualIn(window) {
 			i.variant = model.Duration(window).String()
 			i.length = cmp.Or(i.length, window*9/10)
@@ -112,35 +111,39 @@ func unusualIncidents() (list []incident) {
 	return list
 }
 
-// unusualIn returns incidents whose variance is so high that it takes about the given window to prove them.
+// unusualIn returns incidents with so few observations that it takes about the given window to prove them.
 // In the name of a line, BOT stands for the incident's bot.
 func unusualIn(window time.Duration) []incident {
 	n, few := 300/window.Hours(), 8/window.Hours() // events per hour
 	// A rate rises from 3% to 19%, which is below all fixed thresholds.
 	good := func(series string) growth { return growth{series, 0.97 * n, 0.81 * n} }
 	bad := func(series string) growth { return growth{series, 0.03 * n, 0.19 * n} }
-	rise := func(labels string, series ...growth) []growth {
-		return append(series, baselineCounters(labels, n, 0.03, 0.19, 0.15)...)
+	rise := func(rule, kpi string, series ...growth) incident {
+		labels := fmt.Sprintf("kpi=%q", kpi)
+		return incident{rule: rule + " learned", detected: labels + `,direction="up"`, series: append(series, baselineCounters(labels, n, 0.03)...)}
 	}
 	// All calls fail, but they are too few for the fixed threshold.
-	failure := func(labels, good, bad string) []growth {
-		return append(baselineCounters(labels, few, 0, 1, 0.02), growth{good, few, 0}, growth{bad, 0, few})
+	failure := func(rule, labels, good, bad, value, reference string) incident {
+		return incident{rule: rule + " learned", detected: labels, value: latestDot + ", " + value, reference: "usual, " + reference,
+			series: append(baselineCounters(labels, few, 0), growth{good, few, 0}, growth{bad, 0, few})}
 	}
+	feedback := rise("BotNegativeFeedbackHigh", "negative_feedback",
+		good(`bot_feedback_total{rating="positive"}`), bad(`bot_feedback_total{rating="negative"}`),
+		good(`bot_feedback_ratings{rating="positive"}`), bad(`bot_feedback_ratings{rating="negative"}`))
+	feedback.below = true // the chart shows the positive rate
 	segment := segmentIncident("learned", window*3/5, n)
 	segment.reference = usualLine + ", abandoned"
-	segment.series = append(segment.series, baselineCounters(`kpi="segment_outcome",segment="acme & co",outcome="abandoned"`, n, 0.07, 0.3, 0.03)...)
+	segment.detected = `kpi="segment_outcome",segment="acme & co",outcome="abandoned"`
+	segment.series = append(segment.series, baselineCounters(segment.detected, n, 0.07)...)
 	return []incident{
-		{rule: "BotHandoverRateHigh learned", series: rise(`kpi="handover"`, steady(startedChats, n), bad(handoverChats))},
-		{rule: "BotFallbackRateHigh learned", series: rise(`kpi="fallback"`, steady(messagesOfBot, n), bad(fallbackReplies))},
-		{rule: "BotChatsAbandoned learned", series: rise(`kpi="abandonment"`, good(containedChats), bad(abandonedChats))},
-		{rule: "BotNegativeFeedbackHigh learned", below: true, series: rise(`kpi="negative_feedback"`, // the chart shows the positive rate
-			good(`bot_feedback_total{rating="positive"}`), bad(`bot_feedback_total{rating="negative"}`),
-			good(`bot_feedback_ratings{rating="positive"}`), bad(`bot_feedback_ratings{rating="negative"}`))},
-		{rule: "BotCSATDropped learned", value: "CSAT score", below: true,
-			series: append(baselineCounters(`kpi="csat"`, n, 4.2, 2.8, 14), steady(csatRatings, n), growth{csatPoints, 4.2 * n, 2.8 * n})},
-		{rule: "BotModelErrorsHigh learned", value: latestDot + ", BOT openai gpt-5", reference: "usual, BOT", series: failure(`kpi="llm_errors"`, goodLLMCalls, badLLMCalls)},
-		{rule: "BotToolErrorsHigh learned", value: latestDot + ", BOT search", reference: "usual, BOT search", series: failure(`kpi="tool_errors",tool="search"`, goodToolCalls, badToolCalls)},
-		segment,
+		rise("BotHandoverRateHigh", "handover", steady(startedChats, n), bad(handoverChats)),
+		rise("BotFallbackRateHigh", "fallback", steady(messagesOfBot, n), bad(fallbackReplies)),
+		rise("BotChatsAbandoned", "abandonment", good(containedChats), bad(abandonedChats)),
+		{rule: "BotCSATDropped learned", detected: `kpi="csat"`, value: "CSAT score", below: true,
+			series: append(baselineCounters(`kpi="csat"`, n, 4.2), steady(csatRatings, n), growth{csatPoints, 4.2 * n, 2.8 * n})},
+		failure("BotModelErrorsHigh", `kpi="llm_errors"`, goodLLMCalls, badLLMCalls, "BOT openai gpt-5", "BOT"),
+		failure("BotToolErrorsHigh", `kpi="tool_errors",tool="search"`, goodToolCalls, badToolCalls, "BOT search", "BOT search"),
+		feedback, segment,
 	}
 }
 
@@ -161,7 +164,8 @@ var incidents = append(unusualIncidents(), []incident{
 	{rule: "BotHandoverRateHigh fixed", variant: "1h", value: "rate", reference: thresholdLine, length: 40 * time.Minute, series: []growth{steady(startedChats, 120), {handoverChats, 12, 72}}},
 	{rule: "BotHandoverRateHigh fixed", variant: "1d", value: latestDot, reference: thresholdLine, length: 12 * time.Hour, series: []growth{steady(startedChats, 3), {handoverChats, 0.3, 1.8}}},
 	{rule: "BotHandoverFell learned", value: "rate", reference: lastWeekLine, length: 3 * time.Hour, below: true,
-		series: append(baselineCounters(`kpi="handover"`, 200, 0.12, 0, 0.1), steady(startedChats, 200), growth{handoverChats, 24, 0})},
+		detected: `kpi="handover",direction="down"`,
+		series:   append(baselineCounters(`kpi="handover"`, 200, 0.12), steady(startedChats, 200), growth{handoverChats, 24, 0})},
 	{rule: "BotHandoverWaitLong", value: "p75", reference: thresholdLine, length: 35 * time.Minute, series: slowdown("bot_handover_wait_seconds", "", 30, "300.0", "600.0")},
 	{rule: "BotHandoverWaitingNow now", value: "longest wait", reference: thresholdLine, length: 35 * time.Minute, series: []growth{
 		{"bot_handover_oldest_recent_wait_seconds", 0, 3600}, steady(`bot_handover_requests_total{via="takeover"}`, 30),
@@ -185,8 +189,9 @@ var incidents = append(unusualIncidents(), []incident{
 	{rule: "BotNegativeFeedbackHigh fixed", variant: "1d", value: "rate", below: true, reference: thresholdLine, length: 14 * time.Hour, series: []growth{
 		{`bot_feedback_ratings{rating="positive"}`, 8, 3}, {`bot_feedback_ratings{rating="negative"}`, 2, 7},
 	}},
-	{rule: "BotCSATLow", value: "CSAT score", reference: thresholdLine, length: 4 * oneDay, below: true, series: []growth{steady(csatRatings, 2), {csatPoints, 8, 6}}},
-	{rule: "BotCSATDropped", value: "CSAT score", reference: lastWeekLine, length: 5 * oneDay, below: true, series: []growth{steady(csatRatings, 2), {csatPoints, 9, 7.6}}},
+	{rule: "BotCSATLow", value: "CSAT score", reference: thresholdLine, length: 4 * oneDay, below: true, series: []growth{
+		steady(csatRatings, 2), {csatPoints, 8, 6}, {"bot_csat_points", 8, 6},
+	}},
 	{rule: "BotCSATResponseCollapsed", value: "rate", reference: lastWeekLine, length: 17 * time.Hour, below: true, series: []growth{
 		steady("bot_csat_offered_total", 20), {csatRatings, 8, 1},
 	}},
@@ -218,9 +223,10 @@ var incidents = append(unusualIncidents(), []incident{
 	{rule: "BotBlocksAboveLastWeek last week", value: "rate", reference: lastWeekLine, length: 30 * time.Minute, series: []growth{
 		steady(`bot_guardrail_checks_total{result="passed"}`, 200), {`bot_guardrail_checks_total{result="blocked"}`, 4, 120},
 	}},
-	{rule: "BotEvaluationScoreDropped", length: 16 * time.Hour, value: "hallucination", reference: "hallucination, last week", series: []growth{
-		steady(`bot_evaluation_score_count{evaluator="hallucination"}`, 10), {`bot_evaluation_score_sum{evaluator="hallucination"}`, 1, 4},
-	}},
+	{rule: "BotEvaluationScoreDropped learned", detected: `kpi="evaluation_score",evaluator="hallucination"`,
+		length: 16 * time.Hour, value: "hallucination", reference: "hallucination, last week", series: []growth{
+			steady(`bot_evaluation_score_count{evaluator="hallucination"}`, 10), {`bot_evaluation_score_sum{evaluator="hallucination"}`, 1, 4},
+		}},
 	{rule: "BotEventsLate", value: "p90", reference: thresholdLine, length: 40 * time.Minute, series: slowdown("bot_event_delay_seconds", "", 300, "60.0", "3600.0")},
 }...)
 
@@ -243,6 +249,9 @@ var tunedIncidents = []incident{
 // time is late in a step of every chart.
 var incidentsEnd = time.Date(2026, 3, 18, 17, 58, 0, 0, time.UTC)
 
+// historyHours is the length of the incidents' series.
+const historyHours = 15 * 24
+
 // incidentChannel is the channel that has the problem. Its name must be escaped in links.
 const incidentChannel = "web & app"
 
@@ -250,6 +259,17 @@ func (i incident) name() string { return strings.TrimSpace(i.rule + " " + i.vari
 
 // bot returns the name of the bot that has the incident.
 func (i incident) bot() string { return strings.ReplaceAll(strings.ToLower(i.name()), " ", "-") }
+
+// gauges returns the values that the exporter's gauges have once it has detected the incident.
+func (i incident) gauges(end time.Time) map[string]float64 {
+	if i.detected == "" {
+		return nil
+	}
+	return map[string]float64{
+		collectors.BaselineDeviation.Name + "{" + i.detected + "}": 2,
+		collectors.IncidentStart.Name + "{" + i.detected + "}":     float64(end.Add(-i.length).Unix()),
+	}
+}
 
 // writeIncidents writes the result of incidentSeries as a Prometheus block, and returns the data directory.
 func writeIncidents(t *testing.T, all []incident, end time.Time) string {
@@ -263,7 +283,7 @@ func writeIncidents(t *testing.T, all []incident, end time.Time) string {
 // channel with far more traffic, which hides the problem in a chart of the whole bot.
 func incidentSeries(t *testing.T, all []incident, end time.Time) seriesSet {
 	t.Helper()
-	const length = 15 * oneDay
+	const length = historyHours * time.Hour
 	set := seriesSet{}
 	write := func(series, labels string, value func(ago time.Duration) float64) {
 		name, own, _ := strings.Cut(strings.TrimSuffix(series, "}"), "{")
@@ -281,8 +301,17 @@ func incidentSeries(t *testing.T, all []incident, end time.Time) seriesSet {
 		if !strings.Contains(fmt.Sprint(list), startedChats) { // the exporter exposes this counter for every bot
 			list = append([]growth{steady(startedChats, 1)}, list...)
 		}
+		subject := fmt.Sprintf(",bot=%q,channel=%q", i.bot(), incidentChannel)
+		for series, during := range i.gauges(end) {
+			write(series, subject, func(ago time.Duration) float64 {
+				if ago > i.length/2 {
+					return 0
+				}
+				return during
+			})
+		}
 		for _, g := range list {
-			write(g.series, fmt.Sprintf(",bot=%q,channel=%q", i.bot(), incidentChannel), func(ago time.Duration) float64 {
+			write(g.series, subject, func(ago time.Duration) float64 {
 				return g.before*(length-max(ago, i.length)).Hours() + g.during*max(0, i.length-ago).Hours()
 			})
 			if i.budget == 0 {

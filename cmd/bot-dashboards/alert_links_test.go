@@ -148,14 +148,18 @@ func followAlertLinks(t *testing.T, list []incident, cfg rules.Config, boardConf
 	for _, i := range list {
 		t.Run(i.name(), func(t *testing.T) {
 			rule := byName[i.rule]
+			require.NotNil(t, rule, "there is no such rule")
 			alert, ok := findAlert(active, rule, i.bot())
 			require.True(t, ok, "the incident does not cause the alert")
 			longest := max(3*time.Hour, 10*i.length)
+			if rule.Labels["baseline"] == "fixed" { // no series says which of the rule's windows fired
+				longest = max(longest, time.Duration(rule.Range()))
+			}
 			t.Run("notification", func(t *testing.T) {
 				b.requireProblemVisible(t, alert.Annotation(t, "dashboard_url", incidentsEnd), longest, i, rule)
 			})
 			t.Run("overview", func(t *testing.T) {
-				if rule.Labels["baseline"] == "fixed" { // no series says which of the rule's windows fired
+				if rule.Labels["baseline"] == "learned" { // the panel does not read the incident's start
 					longest = max(longest, time.Duration(rule.Range()))
 				}
 				b.requireProblemVisible(t, b.alertLink(t, "Firing alerts", alert), longest, i, rule)
@@ -281,6 +285,9 @@ func (i incident) shownBy(lines []line) bool {
 	margin := 1.0
 	if i.reference == ownStart || strings.HasPrefix(i.reference, usualLine) || strings.Contains(i.reference, lastWeekLine) {
 		margin = 1.1 // two measured values always differ a little
+	}
+	if i.detected != "" && i.length < time.Hour {
+		margin = 1.005 // the link of a learned alert keeps the dashboard's window of several hours
 	}
 	beyond := func(value, reference float64) bool {
 		if i.below {

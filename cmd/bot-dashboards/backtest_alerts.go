@@ -66,17 +66,12 @@ func (c *checker) backtest(ctx context.Context, cfg rules.Config, out io.Writer)
 	}
 	fmt.Fprintf(table, "\n%d of %d rules would not have fired since %s.\n", quiet, len(alerts), c.now.Add(-c.span).Format(timeLayout))
 	fmt.Fprint(table, note)
-	if slices.ContainsFunc(alerts, isLearned) {
-		errs = append(errs, c.reportMissingBaselines(ctx, cfg.Selector, table))
-	}
+	errs = append(errs, c.reportMissingGauges(ctx, cfg.Selector, table))
 	return errors.Join(append(errs, table.Flush())...)
 }
 
-// isLearned reports whether a rule compares with the usual values that the exporter learns.
-func isLearned(a *rules.Alert) bool { return a.Labels["baseline"] == "learned" }
-
-// reportMissingBaselines prints a note if the exporter's gauges for alerts do not cover the time range.
-func (c *checker) reportMissingBaselines(ctx context.Context, selector string, out io.Writer) error {
+// reportMissingGauges prints a note if the exporter's gauges for alerts do not cover the time range.
+func (c *checker) reportMissingGauges(ctx context.Context, selector string, out io.Writer) error {
 	first, err := c.firstSample(ctx, selector, collectors.BaselineDeviation)
 	if err != nil {
 		return err
@@ -153,7 +148,9 @@ func (c *checker) firings(ctx context.Context, a *rules.Alert) (map[string]*aler
 	if err != nil {
 		return nil, err
 	}
-	step, pendingFor, err := backtestStep(a, expr)
+	// The alerts that really fired may have had other thresholds, so the query must not see them.
+	expr = strings.ReplaceAll(expr, "ALERTS{", `ALERTS{alertname="",`)
+	step, err := backtestStep(a, expr)
 	if err != nil {
 		return nil, err
 	}
@@ -172,7 +169,7 @@ func (c *checker) firings(ctx context.Context, a *rules.Alert) (map[string]*aler
 		for _, s := range series {
 			key := alertSubject(s.Metric)
 			if found[key] == nil {
-				found[key] = &alertTimeline{step: step, pendingFor: pendingFor, keepFiringFor: time.Duration(a.KeepFiring), labels: s.Metric}
+				found[key] = &alertTimeline{step: step, pendingFor: time.Duration(a.For), keepFiringFor: time.Duration(a.KeepFiring), labels: s.Metric}
 			}
 			for _, v := range s.Values {
 				found[key].observe(v.Timestamp.Time())
@@ -183,26 +180,20 @@ func (c *checker) firings(ctx context.Context, a *rules.Alert) (map[string]*aler
 	return found, nil
 }
 
-// backtestStep chooses the query step for backtesting a rule with the given query, and the pending
-// period ("for") to apply at that step. Long steps are cheaper, but could miss a firing. The step is
-// therefore the shortest of three durations: ten minutes, the rule's pending period, and a tenth of
-// its shortest window. It is never less than a minute.
-//
-// A rule on usual values has no window, and an incident lasts longer than a few minutes.
-func backtestStep(a *rules.Alert, expr string) (step, pendingFor time.Duration, err error) {
-	const longest, learnedStep = 10 * time.Minute, 5 * time.Minute
-	pendingFor = time.Duration(a.For)
-	if isLearned(a) && pendingFor == 0 {
-		return learnedStep, 0, nil
-	}
-
+// backtestStep chooses the query step for backtesting a rule with the given query. Long steps are cheaper, but could
+// miss a firing. The step is therefore the shortest of three durations: ten minutes, the rule's pending period, and a
+// tenth of its shortest window. It is never less than a minute.
+func backtestStep(a *rules.Alert, expr string) (time.Duration, error) {
 	parsed, err := dashboards.Parse(expr)
 	if err != nil {
-		return 0, 0, err
+		return 0, err
 	}
-	step = longest
-	if pendingFor > 0 {
-		step = min(step, pendingFor)
+	step := 10 * time.Minute
+	if a.Labels["baseline"] == "learned" { // the rule has no window, and an incident of a busy bot can be short
+		step = 5 * time.Minute
+	}
+	if a.For > 0 {
+		step = min(step, time.Duration(a.For))
 	}
 	parser.Inspect(parsed, func(n parser.Node, _ []parser.Node) error {
 		if m, ok := n.(*parser.MatrixSelector); ok {
@@ -210,7 +201,7 @@ func backtestStep(a *rules.Alert, expr string) (step, pendingFor time.Duration, 
 		}
 		return nil
 	})
-	return max(step.Truncate(time.Minute), scrapeInterval), pendingFor, nil
+	return max(step.Truncate(time.Minute), scrapeInterval), nil
 }
 
 // alertSubject formats the labels of an alert. The values of job, bot and channel come first,

@@ -69,25 +69,24 @@ func TestTimelineAppliesForAndKeepFiringFor(t *testing.T) {
 func TestBacktestStepDependsOnTheWindowAndThePendingPeriod(t *testing.T) {
 	const m = time.Minute
 	for name, c := range map[string]struct {
-		window, baseline      string
-		wait, step, remaining time.Duration
+		window, baseline string
+		wait, step       time.Duration
 	}{
-		"the pending period limits the step":        {"1d", "", 3 * m, 3 * m, 3 * m},
-		"a short window limits the step":            {"20m", "", 3 * m, 2 * m, 3 * m},
-		"no pending period":                         {"1d", "", 0, 10 * m, 0},
-		"whole minutes":                             {"25m", "", 0, 2 * m, 0},
-		"at least a minute":                         {"5m", "", 0, m, 0},
-		"a fixed threshold with a short wait":       {"1d", "", m, m, m},
-		"usual values":                              {"2d", "learned", m, 5 * m, 0},
-		"usual values with a user's pending period": {"2d", "learned", 5 * m, 5 * m, 5 * m},
+		"the pending period limits the step":        {"1d", "", 3 * m, 3 * m},
+		"a short window limits the step":            {"20m", "", 3 * m, 2 * m},
+		"no pending period":                         {"1d", "", 0, 10 * m},
+		"whole minutes":                             {"25m", "", 0, 2 * m},
+		"at least a minute":                         {"5m", "", 0, m},
+		"a fixed threshold with a short wait":       {"1d", "", m, m},
+		"usual values":                              {"2d", "learned", 0, 5 * m},
+		"usual values with a user's pending period": {"2d", "learned", 3 * m, 3 * m},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rule := &rules.Alert{Window: c.window, Labels: map[string]string{"baseline": c.baseline}}
 			rule.For = rules.Duration(c.wait)
-			step, pendingFor, err := backtestStep(rule, "rate(up["+c.window+"])")
+			step, err := backtestStep(rule, "rate(up["+c.window+"])")
 			require.NoError(t, err)
-			require.Equal(t, c.step, step, "step")
-			require.Equal(t, c.remaining, pendingFor, "pending period")
+			require.Equal(t, c.step, step)
 		})
 	}
 }
@@ -95,11 +94,8 @@ func TestBacktestStepDependsOnTheWindowAndThePendingPeriod(t *testing.T) {
 // The handover rate rose from 10% to 40% three hours ago, so both rules of the alert fire.
 func TestBacktestFindsARateThatIsWorseThanUsual(t *testing.T) {
 	program := proctest.Tool(t, "PROMETHEUS")
-	const kpi = `_total{kpi="handover"}`
-	rise := incident{rule: "shop", length: 3 * time.Hour, series: []growth{
+	rise := incident{rule: "shop", length: 3 * time.Hour, detected: `kpi="handover",direction="up"`, series: []growth{
 		steady(`bot_events_total{kind="message.user"}`, 400), steady(startedChats, 100), {handoverChats, 10, 40},
-		steady("bot_baseline_observations"+kpi, 100), {"bot_baseline_observed" + kpi, 10, 40}, steady("bot_baseline_expected"+kpi, 10),
-		steady("bot_baseline_variance"+kpi, 9), steady("bot_baseline_tolerance"+kpi, 4),
 	}}
 	end := time.Now().Truncate(time.Minute)
 	c := &checker{startPrometheus(t, program, t.TempDir(), writeIncidents(t, []incident{rise}, end)).api(t), end, 6 * time.Hour}

@@ -19,7 +19,7 @@ import (
 type alertHistory struct {
 	labels  model.Metric
 	periods []firingPeriod
-	lasting bool // in Prometheus, the alert keeps firing until there is evidence of recovery
+	lasting bool // a rule has a fixed threshold with hysteresis, so it keeps firing through a quiet night
 }
 
 // alertHistories is keyed by the alert's name and subject, separated by a tab.

@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/dashboards"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
@@ -47,16 +48,35 @@ func TestBacktestMergesRulesAndQuietNights(t *testing.T) {
 	}
 }
 
-func TestBacktestSaysWhenTheBaselineCountersBegin(t *testing.T) {
+func TestBacktestSaysWhenTheGaugesBegin(t *testing.T) {
 	api := engineAPI{t: t, refused: "broken"}
-	api.past.Load(t, time.Minute, `bot_baseline_observations_total{job="j"} _x100 0+1x100`)
+	api.past.Load(t, time.Minute, `bot_baseline_deviation{job="j"} _x100 0x100`)
 	for span, want := range map[time.Duration]string{
 		time.Hour: "",
-		3 * time.Hour: "Prometheus has no bot_baseline_* counters before " + atMinute(100).Format(timeLayout) +
-			", so the comparisons with usual values were not tested for that time.\n",
+		3 * time.Hour: "Prometheus has no bot_baseline_deviation gauges before " + atMinute(100).Format(timeLayout) +
+			", so BotTrafficStopped and the comparisons with usual values were not tested for that time.\n",
 	} {
 		var out strings.Builder
-		require.NoError(t, (&checker{api, atMinute(200), span}).reportMissingBaselines(t.Context(), "", &out))
+		require.NoError(t, (&checker{api, atMinute(200), span}).reportMissingGauges(t.Context(), "", &out))
 		require.Equal(t, want, out.String())
+	}
+}
+
+// The alert fired with a threshold of 3.5, but an average of 3.25 would not have started it with a threshold of 3.2.
+func TestBacktestIgnoresTheAlertsThatReallyFired(t *testing.T) {
+	const bot = `job="j",bot="shop",channel="web"`
+	api := engineAPI{t: t, refused: "broken"}
+	for _, series := range []string{
+		`bot_csat_score_count{` + bot + `} 0+4x200`, `bot_csat_score_sum{` + bot + `} 0+13x200`, `bot_csat_points{` + bot + `} 0+13x200`,
+		`ALERTS{alertname="BotCSATLow",alertstate="firing",` + bot + `} 1x200`,
+	} {
+		api.past.Load(t, time.Minute, series)
+	}
+	for below, want := range map[string]int{"3.2": 0, "3.3": 1} {
+		cfg, _, err := dashboards.Load(strings.NewReader("rules: {alerts: {BotCSATLow: {below: " + below + "}}}"))
+		require.NoError(t, err)
+		found, err := (&checker{api, atMinute(200), 3 * time.Hour}).firings(t.Context(), kpiRules(t, cfg.Rules)["BotCSATLow"])
+		require.NoError(t, err)
+		require.Len(t, found, want, "below %s", below)
 	}
 }

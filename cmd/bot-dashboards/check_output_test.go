@@ -121,7 +121,7 @@ BotFallbackRateHigh|j shop web|1|29m|%s for 29m
 
 %d of %d rules would not have fired since %s.
 The time from %s to %[4]s was skipped, because Prometheus has no exporter data for it.
-Prometheus has no bot_baseline_* counters in the time range, so the comparisons with usual values were not tested for that time.
+Prometheus has no bot_baseline_deviation gauges in the time range, so BotTrafficStopped and the comparisons with usual values were not tested for that time.
 `, at(127), count-1, count, at(100), at(94)), out)
 
 	api.refused = "bot_fallbacks_total"
