@@ -124,7 +124,9 @@ func TestEveryFlagHasAnEffect(t *testing.T) {
 			return len(m.queriesWithoutSelector(t)) == 0 && m.fileContains("grafana/dashboards/bot-chats.json", `{namespace=\"bots\",`) && m.fileContains(alerts, `{namespace="bots"`)
 		}},
 		{"check --alerts", `--selector=namespace="bots"`, func(m commandResult) bool { return len(m.queriesWithoutSelector(t)) == 0 }},
-		{"generate", "--config=" + file("rules: {alerts: {BotCSATLow: {below: 1.75}}}"), func(m commandResult) bool { return m.fileContains("prometheus/rules/bot-satisfaction.yml", "< 1.75") }},
+		{"generate", "--config=" + file("rules: {alerts: {BotCSATLow: {below: 1.75}}}"), func(m commandResult) bool {
+			return m.fileContains("prometheus/rules/bot-satisfaction.yml", "or 1.75 * group")
+		}},
 		{"generate", "--config.file=" + file("folder: Other"), func(m commandResult) bool { return m.fileContains(boards, `folder: "Other"`) }},
 		{"generate", "--folder=Other", func(m commandResult) bool {
 			return m.fileContains(boards, `folder: "Other"`) && m.fileContains(alerts, "folder: Other")

@@ -16,7 +16,9 @@ import (
 	"github.com/prometheus/prometheus/model/labels"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
@@ -111,14 +113,18 @@ func TestPartitionsAddUp(t *testing.T) {
 		return sum == float64(events) && whole.Value(self.AppliedSequence.Name) == sum && replica.Value(self.AppliedSequence.Name) == parts[0].Value(self.AppliedSequence.Name)
 	}, whole.String)
 	// These metrics depend on when events were stored or scraped, so they differ between exporters.
-	timeDependent := regexp.MustCompile("^[^b]|bot_exporter_|bot_baseline_|oldest_wait|event_delay|last_event")
+	timeDependent := regexp.MustCompile("^[^b]|bot_exporter_|oldest_wait|event_delay|last_event")
+	// Each partition learns its own usual values, and the rules take the maximum of the gauges.
+	isLearned := func(name string) bool {
+		return slices.ContainsFunc(collectors.BaselineMetrics, func(d *metric.Def) bool { return d.Name == name })
+	}
 	// numbers sums the scrape responses of the given exporters.
 	numbers := func(list ...*exporterProcess) map[string]float64 {
 		m := map[string]float64{}
 		for _, c := range list {
 			_, response := c.Get("/metrics")
 			for _, s := range promtest.Samples([]byte(response)) {
-				if !timeDependent.MatchString(s.Metric.Get("__name__")) {
+				if name := s.Metric.Get("__name__"); !timeDependent.MatchString(name) && !isLearned(name) {
 					m[labels.NewBuilder(s.Metric).Del("partition").Labels().String()] += s.F
 				}
 			}
