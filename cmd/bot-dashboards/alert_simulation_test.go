@@ -47,20 +47,13 @@ func skipUnlessCheckAlerts(t *testing.T) {
 	}
 }
 
-// writeBotHistory simulates one bot, writes the metrics that alerts read as Prometheus blocks, and returns their directory.
+// writeBotHistory simulates one bot, and returns the result of recordBlocks.
 func writeBotHistory(t *testing.T, name string, length time.Duration, adjust func(time.Time, *simulate.Behavior), incidents ...string) string {
 	t.Helper()
-	data := t.TempDir()
-	alerts := rules.AlertRules(rules.Defaults())
 	var list simulate.Incidents
 	for _, i := range incidents {
 		require.NoError(t, list.Set(i))
 	}
-	set := collectors.New(collectors.Defaults())
-	recorder, ctx := backfill.Record(t.Context(), set, backfill.Range{Step: time.Minute, Filter: func(d *metric.Def) bool {
-		return slices.ContainsFunc(alerts, func(a *rules.Alert) bool { return slices.Contains(a.Expr.Defs(), d) })
-	}}, oneWeek, t.TempDir())
-	defer recorder.Close()
 	sim := simulate.New(simulate.Config{
 		Seed: 1, Start: simulationStart, ChatsPerHour: chatsPerHourByBot[name], Bots: []simulate.Bot{{Name: name}}, Incidents: list,
 		Adjust: func(at time.Time, _, _ string, b *simulate.Behavior) {
@@ -72,17 +65,39 @@ func writeBotHistory(t *testing.T, name string, length time.Duration, adjust fun
 	})
 	end := simulationStart.Add(length)
 	decoder := event.NewDecoder(event.Config{})
-	for at, e := sim.Next(); at.Before(end); at, e = sim.Next() {
-		var reject *event.Reject
-		if e.Kind == event.CSATSubmitted { // CSAT ratings are the only events that the simulator makes invalid
-			var read event.Event
-			errors.As(decoder.Decode(nil, e.AppendJSON(nil, ""), &read), &reject)
+	return recordBlocks(t, name, backfill.Range{Step: time.Minute, Until: end}, func(set *collectors.Set) {
+		for at, e := sim.Next(); at.Before(end); at, e = sim.Next() {
+			var reject *event.Reject
+			if e.Kind == event.CSATSubmitted { // CSAT ratings are the only events that the simulator makes invalid
+				var read event.Event
+				errors.As(decoder.Decode(nil, e.AppendJSON(nil, ""), &read), &reject)
+			}
+			set.Apply(at.UnixNano(), e, reject)
 		}
-		set.Apply(at.UnixNano(), e, reject)
+	})
+}
+
+// alertInputs returns the metrics that the default alerts read in their expressions and summaries.
+var alertInputs = sync.OnceValue(func() []*metric.Def {
+	list := []*metric.Def{collectors.IncidentStart, collectors.IncidentObservations, collectors.IncidentObserved, collectors.IncidentExpected}
+	for _, a := range rules.AlertRules(rules.Defaults()) {
+		list = append(list, a.Expr.Defs()...)
 	}
-	history, err := recorder.Finish(end)
+	return list
+})
+
+// recordBlocks backfills the alerts' inputs while count applies events, and returns the directory of the Prometheus blocks.
+func recordBlocks(t *testing.T, job string, steps backfill.Range, count func(*collectors.Set)) string {
+	t.Helper()
+	steps.Filter = func(d *metric.Def) bool { return slices.Contains(alertInputs(), d) }
+	set := collectors.New(collectors.Defaults())
+	recorder, ctx := backfill.Record(t.Context(), set, steps, oneWeek, t.TempDir())
+	defer recorder.Close()
+	count(set)
+	history, err := recorder.Finish(steps.Until)
 	require.NoError(t, err)
-	blocks, err := backfill.NewBlockWriter(data, []backfill.Label{{Name: "job", Value: name}, {Name: "instance", Value: "a"}}, false)
+	data := t.TempDir()
+	blocks, err := backfill.NewBlockWriter(data, []backfill.Label{{Name: "job", Value: job}, {Name: "instance", Value: "a"}}, false)
 	require.NoError(t, err)
 	require.NoError(t, blocks.Write(ctx, history))
 	return data
