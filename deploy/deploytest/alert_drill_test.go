@@ -70,7 +70,7 @@ func TestAlertDrill(t *testing.T) {
 		what  string
 		flags []string
 		fires []string // alerts that must fire for both bots
-		held  []string // alerts of the previous incident that may continue, because this traffic cannot show a recovery
+		held  []string // alerts of an earlier incident that may continue, because this traffic cannot show a recovery
 	}{
 		{"80 % of chats ask for a human, ratings are low, and the provider of the models has an outage",
 			[]string{"--handover-share=0.8", "--csat-mean=1.8", "--model-error-share=0.7"},
@@ -78,7 +78,9 @@ func TestAlertDrill(t *testing.T) {
 		{"the bots greet and do not answer, and nobody can ask for a human",
 			[]string{"--incident=silent-bot@2026-01-06T10:00:00Z/100h", "--incident=no-handover@2026-01-06T10:00:00Z/100h"}, []string{"BotChatsAbandoned", "BotHandoverFell", "BotSilent"},
 			[]string{"BotCSATDropped", "BotFallbackRateHigh", "BotNegativeFeedbackHigh"}},
-		{"all is well", []string{"--model-error-share=0.01"}, nil, nil},
+		// The exporter needs more minutes than the drill has to confirm the end of an incident. See TestIncidentSendsOneNotification.
+		{"all is well", []string{"--model-error-share=0.01"}, nil,
+			[]string{"BotChatsAbandoned", "BotCSATDropped", "BotFallbackRateHigh", "BotNegativeFeedbackHigh"}},
 	} {
 		t.Log(traffic.what)
 		var want []string
@@ -111,15 +113,14 @@ func healthyDays() (past []embedded.Message) {
 // shortenRules shortens the durations in a rule file that no setting changes.
 func shortenRules(t *testing.T, file string) string {
 	t.Helper()
-	groups := strings.SplitAfter(file, "\n  - name: ")
-	for i, group := range groups {
-		if strings.Contains(group, "baseline: learned") {
-			group = speedUp(t, group, time.Second)
+	rules := strings.SplitAfter(file, "- alert: ")
+	for i, rule := range rules {
+		if strings.Contains(rule, "baseline: fixed") {
+			rules[i] = speedUp(t, rule, 250*time.Millisecond)
 		}
-		group = regexp.MustCompile(`(?m)^    interval: .*$`).ReplaceAllString(group, "    interval: 5s")
-		groups[i] = regexp.MustCompile(`offset 1d\b`).ReplaceAllString(group, "offset 2m")
 	}
-	return strings.Join(groups, "")
+	file = interval.ReplaceAllString(strings.Join(rules, ""), "interval: 5s")
+	return regexp.MustCompile(`offset 1d\b`).ReplaceAllString(file, "offset 2m")
 }
 
 // alertReceiver is a webhook receiver for Alertmanager.

@@ -3,6 +3,7 @@ package deploytest
 import (
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -50,9 +51,11 @@ func TestDocumentedChartInstallLeavesOutOptionalRules(t *testing.T) {
 
 func TestChartUpgradeKeepsRecordedSeries(t *testing.T) {
 	const values = `prometheusRule: {enabled: true}`
+	internal := regexp.MustCompile(`record: (window|kpi):`) // only the alerts of 0.7.0 read these undocumented series
 	for release, old := range releasedCharts(t) {
 		t.Run(release, func(t *testing.T) {
 			before := recordLines(proctest.Run(t, helm(t, old, values)))
+			before = slices.DeleteFunc(before, internal.MatchString)
 			require.NotEmpty(t, before)
 			assert.Subset(t, recordLines(proctest.Run(t, helm(t, chart, values))), before, "with the same values")
 

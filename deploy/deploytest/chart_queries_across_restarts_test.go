@@ -47,8 +47,7 @@ func TestChartRulesCountRestartsAndReplicasOnce(t *testing.T) {
 	for job, targets := range jobs {
 		for labels, samples := range targets {
 			series := fmt.Sprintf(`bot_messages_total{job=%q,bot="shop",channel="web",sender="user",%s}`, job, labels)
-			baseline := fmt.Sprintf(`bot_baseline_observed_total{job=%q,bot="shop",channel="web",kpi="handover",%s}`, job, labels)
-			input = append(input, manifest{"series": series, "values": samples}, manifest{"series": baseline, "values": samples})
+			input = append(input, manifest{"series": series, "values": samples})
 		}
 	}
 	addressesAreReplicas := map[string]int{"restart without pod": 610, "IPv6 restart without pod": 610}
@@ -68,12 +67,9 @@ func TestChartRulesCountRestartsAndReplicasOnce(t *testing.T) {
 			}
 			rules := chartRules(t, render(t, "{prometheusRule: {enabled: true}, "+values+"}"))
 			check := manifest{"expr": "round(job_bot_channel:bot_messages_user:increase1h)", "eval_time": "90m", "exp_samples": want}
-			// Baselines take the average of the replicas, so a replica that ran for only part of the hour lowers them.
-			const baselineDiffers = `group by (job) (abs(window:bot_baseline:observed{window="1h"} - on (job) job_bot_channel:bot_messages_user:increase1h) > 20)`
-			baselines := manifest{"expr": baselineDiffers, "eval_time": "90m", "exp_samples": []manifest{{"labels": `{job="scaled up and down"}`, "value": 1}}}
 			test := manifest{
 				"rule_files": []string{"rules.yml"}, "evaluation_interval": "30m",
-				"tests": []manifest{{"interval": "1m", "input_series": input, "promql_expr_test": []manifest{check, baselines}}},
+				"tests": []manifest{{"interval": "1m", "input_series": input, "promql_expr_test": []manifest{check}}},
 			}
 			dir := t.TempDir()
 			for name, content := range map[string]any{"rules.yml": rules, "test.yml": test} {

@@ -33,7 +33,7 @@ import (
 )
 
 // Each receiver must get one notification when an incident starts and one when it ends, although the bot
-// has a quiet night and Alertmanager restarts in between. The events go through NATS, the exporter,
+// has a quiet night and Alertmanager restarts. The events go through NATS, the exporter,
 // Prometheus and Alertmanager. The CSAT alert is critical, so that the pager is covered too.
 func TestIncidentSendsOneNotification(t *testing.T) {
 	testutil.Slow(t)
@@ -44,39 +44,28 @@ func TestIncidentSendsOneNotification(t *testing.T) {
 	exporter := exporterOf(t, bot.conn.ConnectedUrl())
 	exporter.Applied(bot.events)
 	prometheus := startFastPrometheus(t, exporter, alertmanager)
-	const observations = `bot_baseline_observations_total{kpi="csat"}`
-	prometheus.await("count_over_time(" + observations + "[1h]) > 10")
-
-	// The rules are loaded after the last bad chat, so that the figures do not depend on the time of a scrape.
-	const chats = 200
-	total := exporter.Value(collectors.BaselineObservations.Name, `kpi="csat"`) + chats
-	bot.publish(chats, badChats)
-	prometheus.await(fmt.Sprint(observations, " == ", total))
+	prometheus.await(collectors.BaselineDeviation.Name)
 	prometheus.loadRules(`rules: {alerts: {BotCSATDropped: {severity: critical}}}`, "handover", "satisfaction")
 	want := []string{
 		"firing BotCSATDropped learned to assistant", "firing BotCSATDropped learned to pager", "firing BotHandoverRateHigh learned to assistant",
 	}
 	received.await(t, want)
 
-	handovers := received.figures(t, `^Bot shop on web: (\d+) of (\d+) chats had a handover in the last \w+, where (\d+) are usual\.$`)
-	assert.InEpsilon(t, chats, handovers[1], 0.2, "Prometheus extrapolates the number of chats only a little")
-	assert.InDelta(t, 0.8, handovers[0]/handovers[1], 0.01)
+	const since = `since \w+ \d+ \d\d:\d\d UTC`
+	handovers := received.figures(t, `^Bot shop on web: (\d+) of (\d+) chats had a handover `+since+`, where (\d+) are usual\.$`)
+	assert.Equal(t, []float64{0.8 * incidentChats, incidentChats + 1}, handovers[:2])
 	assert.InDelta(t, 0.1, handovers[2]/handovers[1], 0.01)
-	ratings := received.figures(t, `^Bot shop on web: (\d+) CSAT ratings averaged (\S+) in the last \w+, where (\S+) is usual\.$`)
-	assert.InEpsilon(t, chats, ratings[0], 0.2)
-	assert.InDeltaSlice(t, []float64{2, 4}, ratings[1:], 0.02)
+	ratings := received.figures(t, `^Bot shop on web: (\d+) CSAT ratings averaged (\S+) `+since+`, where (\S+) is usual\.$`)
+	assert.InDeltaSlice(t, []float64{incidentChats + 1, 2, 4}, ratings, 0.02)
 
 	alertmanager.Until("it has recorded the notifications", func() bool { return flushes(alertmanager) >= 3*len(want) })
 	require.Zero(t, alertmanager.Stop(syscall.SIGTERM))
 	alertmanager = startAlertmanager()
-	prometheus.await(`window:bot_baseline:observations{window="1h"} == 0`)
 	alertmanager.Until("it has had the chance to notify again", func() bool { return flushes(alertmanager) >= 3*len(want) })
 	received.await(t, want)
 
-	prometheus.Until("no alert has fired in the shortest window", func() bool {
-		bot.publish(10, usualChats)
-		return prometheus.has(`absent(window:bot_alert:fired_ratio{window="20m"})`)
-	})
+	bot.publish(2*incidentChats, usualChats)
+	prometheus.await(`absent(ALERTS)`)
 	for _, firing := range want {
 		want = append(want, strings.Replace(firing, "firing", "resolved", 1))
 	}
@@ -98,14 +87,23 @@ type ratedBot struct {
 	events int
 }
 
-// newRatedBot starts a NATS server whose stream has eight days of usual chats.
+// incidentChats is the number of bad chats in the incident of a [ratedBot].
+const incidentChats = 200
+
+// newRatedBot starts a NATS server whose stream has eight days of usual chats, an incident, and then ten quiet hours.
 func newRatedBot(t *testing.T) *ratedBot {
 	t.Helper()
 	b := &ratedBot{t: t}
+	start := time.Now().Add(-12 * time.Hour)
 	var past []embedded.Message
 	for ago := 8 * 24 * time.Hour; ago > 0; ago -= time.Hour {
-		past = append(past, b.chats(time.Now().Add(-ago), 30, usualChats)...)
+		past = append(past, b.chats(start.Add(-ago), 30, usualChats)...)
 	}
+	for i := range time.Duration(incidentChats / 10) {
+		past = append(past, b.chats(start.Add(i*5*time.Minute), 10, badChats)...)
+	}
+	// A recovery must last for some time, so it begins with a chat before the quiet hours.
+	past = append(past, b.chats(start.Add(2*time.Hour), 1, chatQuality{0, usualChats.rating})...)
 	var err error
 	b.conn, err = nats.Connect(brokerWithPast(t, past))
 	require.NoError(t, err)
