@@ -66,21 +66,21 @@ func TestAlertDrill(t *testing.T) {
 		"_interval: 1m", "_interval: 5s", "bot-exporter:9850", exporter.Address, "alertmanager:9093", alertmanager.Address, "localhost:9090", host+":9090")
 	promserver.Start(t, promserver.Options{ConfigFile: prometheusConfig, Address: host + ":9090"})
 
+	// The exporter needs more minutes than the drill has to confirm the end of an incident. See TestIncidentSendsOneNotification.
+	learned := []string{"BotCSATDropped", "BotEvaluationScoreDropped", "BotFallbackRateHigh", "BotNegativeFeedbackHigh"}
 	for i, traffic := range []struct {
 		what  string
 		flags []string
 		fires []string // alerts that must fire for both bots
-		held  []string // alerts of an earlier incident that may continue, because this traffic cannot show a recovery
+		held  []string // alerts of an earlier incident that may continue
 	}{
 		{"80 % of chats ask for a human, ratings are low, and the provider of the models has an outage",
 			[]string{"--handover-share=0.8", "--csat-mean=1.8", "--model-error-share=0.7"},
 			[]string{"BotCSATDropped", "BotCSATLow", "BotHandoverRateHigh", "BotModelErrorsHigh"}, nil},
 		{"the bots greet and do not answer, and nobody can ask for a human",
 			[]string{"--incident=silent-bot@2026-01-06T10:00:00Z/100h", "--incident=no-handover@2026-01-06T10:00:00Z/100h"}, []string{"BotChatsAbandoned", "BotHandoverFell", "BotSilent"},
-			[]string{"BotCSATDropped", "BotFallbackRateHigh", "BotNegativeFeedbackHigh"}},
-		// The exporter needs more minutes than the drill has to confirm the end of an incident. See TestIncidentSendsOneNotification.
-		{"all is well", []string{"--model-error-share=0.01"}, nil,
-			[]string{"BotChatsAbandoned", "BotCSATDropped", "BotFallbackRateHigh", "BotNegativeFeedbackHigh"}},
+			learned},
+		{"all is well", []string{"--model-error-share=0.01"}, nil, append(learned, "BotChatsAbandoned")},
 	} {
 		t.Log(traffic.what)
 		var want []string
