@@ -45,22 +45,25 @@ func (r *run) deviation(overdueNow, spare float64) float64 {
 		// to be unlucky, and in a longer run good and bad hours even out, so both follow the logarithm of its length.
 		chanceLimit, chanceSlope       = 3.75, 0.25
 		toleranceLimit, toleranceSlope = 0.9, 0.1
+		// A blip, such as a restart of the bot, must be bad enough to spoil this many minutes.
+		minSpan = 15
 	)
 	inherited := max(r.overdue-overdueNow, 0) // these failures belong to observations before the run
 	excess := r.excess() - continuity - spare - inherited
 	if r.count == 0 || excess <= 0 {
 		return 0
 	}
+	padding := max(minSpan/r.span, 1)
 	usual := r.usualRate()
-	seen := clampRate(usual + excess/r.count)
+	seen := clampRate(usual + excess/(padding*r.count))
 	chance := r.variance + usual*(r.overdue+overdueNow)
-	chiSquare := 2 * r.effectiveCount(chance) * divergence(seen, usual)
+	chiSquare := 2 * padding * r.effectiveCount(chance) * divergence(seen, usual)
 	if chiSquare <= 0 {
 		return 0
 	}
 
-	brevity := math.Log(minutesPerDay / min(r.span, maxIdle))
+	brevity := math.Log(minutesPerDay / min(padding*r.span, maxIdle))
 	byChance := (chanceLimit + chanceSlope*brevity) / math.Sqrt(chiSquare)
-	byBadDay := (toleranceLimit + toleranceSlope*brevity) * r.tolerance / excess
+	byBadDay := (toleranceLimit + toleranceSlope*brevity) * padding * r.tolerance / excess
 	return 1 / math.Sqrt(square(byChance)+square(byBadDay))
 }
