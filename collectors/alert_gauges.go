@@ -45,8 +45,10 @@ var (
 
 // Values of the labels direction and onset.
 const (
-	Up, Down              = "up", "down"
-	AnyOnset, SuddenOnset = "any", "sudden"
+	Up          = "up"
+	Down        = "down"
+	AnyOnset    = "any"
+	SuddenOnset = "sudden"
 )
 
 // subjectGauge defines a gauge for each subject of a baseline.

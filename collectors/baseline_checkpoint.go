@@ -1,8 +1,6 @@
 package collectors
 
 import (
-	"slices"
-
 	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -29,21 +27,24 @@ func (p *profiles) sections() []codec.Section {
 	if p.stopped {
 		return nil
 	}
-	var counted, others []savedSubject
-	for _, s := range p.subjects {
-		list := &counted
-		if s.learner.GaugesOnly {
-			list = &others
+	all := make([]savedSubject, 0, len(p.subjects))
+	take := func(gaugesOnly bool) []savedSubject {
+		first := len(all)
+		for _, s := range p.subjects {
+			if s.learner.GaugesOnly == gaugesOnly {
+				all = append(all, savedSubject{s.subjectKey, s.learner, s.start, s.Snapshot()})
+			}
 		}
-		*list = append(*list, savedSubject{s.subjectKey, s.learner, s.start, s.Snapshot()})
+		return all[first:]
 	}
+	counted := take(false)
+	others := take(true)
 	baselines := codec.Section{Name: BaselinesSection, Version: moduleVersion, Write: func(w *codec.Writer) { saveProfiles(w, counted) }}
 	if p.undetected {
 		return []codec.Section{baselines}
 	}
 	return []codec.Section{baselines, {Name: DetectorsSection, Version: moduleVersion, Write: func(w *codec.Writer) {
 		saveProfiles(w, others)
-		all := slices.Concat(counted, others)
 		for i := range all {
 			all[i].SaveDetectors(w)
 		}
@@ -80,7 +81,7 @@ func (p *profiles) restore(has func(section string) bool, read sectionReader) er
 		for _, s := range append(loaded, p.loadProfiles(r)...) {
 			s.LoadDetectors(r)
 		}
-		p.series.addIncidents()
+		p.series.addIncidents(p.sessions.Clock())
 	})
 }
 

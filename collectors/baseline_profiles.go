@@ -1,6 +1,7 @@
 package collectors
 
 import (
+	"math"
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors/baseline"
@@ -9,15 +10,16 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// The profiles of items, such as tools and segments, have their own bound so that they cannot displace a bot's profiles.
+// Each kind of profile has its own bound, so that tools and segments cannot displace a bot's profiles. The user messages have
+// none, because they have only one profile for each bot and channel.
 const (
-	maxBotProfiles  = 8000 // enough for all bots and channels that fit into the default Config.MaxSeries
-	maxItemProfiles = 8000
-
-	// MaxBaselineSeries bounds the series of the [BaselineMetrics], to which Config.MaxSeries does not apply. A subject has
-	// at most 9 of them, and 5 more for each test that has found an incident.
-	MaxBaselineSeries = 14 * (maxBotProfiles + maxItemProfiles)
+	maxBotProfiles       = 8000 // enough for all bots and channels that fit into the default Config.MaxSeries
+	maxItemProfiles      = 8000 // for tools and segments
+	maxEvaluatorProfiles = 2000
 )
+
+// quota counts the profiles of one kind.
+type quota struct{ used, limit int }
 
 // profiles holds the profiles of all baselines, and passes observations to them.
 type profiles struct {
@@ -31,8 +33,11 @@ type profiles struct {
 	monitor  *baseline.Monitor
 	subjects []*subject
 	series   seriesLists
-	items    int    // number of subjects that have an item
-	removals uint64 // see Set.Removals
+	families []*baselineFamily
+	room     func() int // the number of series that Config.MaxSeries leaves unused
+	removals uint64     // see Set.Removals
+
+	bots, items, evaluators, unbounded quota
 
 	stopped    bool // see Set.StopBaselines
 	withheld   bool // see Set.StartBaselines
@@ -45,6 +50,7 @@ type learner struct {
 	outcome    string
 	count, sum Tally              // the denominator and the numerator of the measure
 	limit      *metric.LabelLimit // limits the items; nil if the baseline has none
+	quota      *quota
 	byPair     []*subject
 	byItem     map[subjectKey]*subject
 }
@@ -65,6 +71,11 @@ type subject struct {
 
 func newProfiles(modules []*Module, pairs *metric.Pairs, sessions *session.State) *profiles {
 	p := &profiles{pairs: pairs, sessions: sessions, monitor: new(baseline.Monitor), byKind: make([][]*learner, len(event.Kinds())+1)}
+	p.bots.limit = maxBotProfiles
+	p.items.limit = maxItemProfiles
+	p.evaluators.limit = maxEvaluatorProfiles
+	p.unbounded.limit = math.MaxInt
+	p.families = p.newFamilies()
 	for _, m := range modules {
 		for _, b := range m.Baselines {
 			for i := range b.Measures {
@@ -76,7 +87,7 @@ func newProfiles(modules []*Module, pairs *metric.Pairs, sessions *session.State
 }
 
 func (p *profiles) addLearner(b *Baseline, m *Measure, limit *metric.LabelLimit) {
-	l := &learner{Baseline: b, outcome: m.Outcome, count: *m.KPI.PerChat.Denominator}
+	l := &learner{Baseline: b, outcome: m.Outcome, count: *m.KPI.PerChat.Denominator, quota: p.quotaOf(b)}
 	if sum := m.KPI.PerChat.Numerator; sum != nil {
 		l.sum = *sum
 	}
@@ -94,6 +105,18 @@ func (p *profiles) addLearner(b *Baseline, m *Measure, limit *metric.LabelLimit)
 	}
 }
 
+func (p *profiles) quotaOf(b *Baseline) *quota {
+	switch {
+	case len(b.Per) > 0 && b.GaugesOnly:
+		return &p.evaluators
+	case len(b.Per) > 0:
+		return &p.items
+	case b.GaugesOnly:
+		return &p.unbounded
+	}
+	return &p.bots
+}
+
 // learner returns the learner with the given values of the labels kpi and outcome, or nil if there is none.
 func (p *profiles) learner(kpi, outcome string) *learner {
 	for _, l := range p.learners {
@@ -107,7 +130,7 @@ func (p *profiles) learner(kpi, outcome string) *learner {
 // advance lets the detectors test the minutes that have ended.
 func (p *profiles) advance(now int64) {
 	if p.monitor.Advance(now) {
-		p.series.addIncidents()
+		p.series.addIncidents(now)
 	}
 }
 
@@ -177,7 +200,7 @@ func (p *profiles) admit(l *learner, pair metric.Pair, item string) *subject {
 		return s
 	}
 	isChangingMix := key.item == metric.Other && !l.isPer(&Tool)
-	if isChangingMix || p.isFull(l) {
+	if isChangingMix || l.isFull() {
 		return nil
 	}
 	return p.create(l, key, p.sessions.Clock())
@@ -192,16 +215,10 @@ func (p *profiles) create(l *learner, key subjectKey, start int64) *subject {
 
 // BaselinesFull reports whether a bound on the profiles has been reached, so that some new subjects get no baseline.
 func (s *Set) BaselinesFull() bool {
-	return slices.ContainsFunc(s.profiles.learners, s.profiles.isFull)
+	return slices.ContainsFunc(s.profiles.learners, (*learner).isFull)
 }
 
-// isFull reports whether the bound that applies to the learner's profiles has been reached.
-func (p *profiles) isFull(l *learner) bool {
-	if l.limit != nil {
-		return p.items >= maxItemProfiles
-	}
-	return len(p.subjects)-p.items >= maxBotProfiles
-}
+func (l *learner) isFull() bool { return l.quota.used >= l.quota.limit }
 
 func (l *learner) find(key subjectKey) *subject {
 	if l.limit != nil {
@@ -217,9 +234,9 @@ func (p *profiles) add(s *subject) {
 	p.subjects = append(p.subjects, s)
 	p.series.add(s)
 	l := s.learner
+	l.quota.used++
 	if l.limit != nil {
 		l.byItem[s.subjectKey] = s
-		p.items++
 		return
 	}
 	for len(l.byPair) <= int(s.pair) {
@@ -239,6 +256,6 @@ func (p *profiles) remove(l *learner, key subjectKey) {
 	p.subjects = slices.Delete(p.subjects, i, i+1)
 	p.series.remove(s)
 	p.monitor.Remove(s.Subject)
-	p.items--
-	p.removals += uint64(len(BaselineCounters))
+	l.quota.used--
+	p.removals++
 }

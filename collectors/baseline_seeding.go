@@ -61,7 +61,7 @@ func (s *Set) StartBaselines() {
 		subjects[i] = subject.Subject
 	}
 	p.monitor.Review(subjects, s.Clock())
-	p.series.addIncidents()
+	p.series.addIncidents(s.Clock())
 }
 
 // BaselinesWithheld reports whether the baselines are waiting for [Set.ServeBaselines].

@@ -8,6 +8,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
+// MaxBaselineSeries is the number of series by which the [BaselineMetrics] can take a scrape over Config.MaxSeries. It covers
+// all their counters, and fits the sample_limit that users have copied from the shipped scrape jobs.
+const MaxBaselineSeries = 98_000
+
 // baselineSeries identifies a series of one of the [BaselineMetrics].
 type baselineSeries struct {
 	*subject
@@ -40,13 +44,21 @@ func (lists *seriesLists) add(s *subject) {
 	addIf(!isTested, &lists.onsets, len(SilenceOnset.Values))
 }
 
-// addIncidents lists the tests that have found their first incident. Their series stay after it has ended.
-func (lists *seriesLists) addIncidents() {
+// addIncidents lists the tests that have found their first incident by now. Their series stay after it has ended.
+func (lists *seriesLists) addIncidents(now int64) {
 	for _, s := range lists.tests {
-		if !s.hasIncidentSeries[s.variant] && s.HasHadIncident(s.variant) {
+		if !s.hasIncidentSeries[s.variant] && s.At(now).HasHadIncident(s.variant) {
 			s.hasIncidentSeries[s.variant] = true
 			lists.incidents = append(lists.incidents, s)
 		}
+	}
+}
+
+// AnticipateIncidents adds the series of the incidents that the last minute with messages has opened, if that minute has ended by
+// now. Otherwise, the next message adds them. It does not change the state that a checkpoint holds.
+func (s *Set) AnticipateIncidents(now int64) {
+	if p := s.profiles; p.monitor.Anticipate(now) {
+		p.series.addIncidents(now)
 	}
 }
 
@@ -64,18 +76,19 @@ type baselineFamily struct {
 	value    func(s baselineSeries, now int64) float64
 }
 
-func (p *profiles) families() []metric.Family {
-	counter := func(d *metric.Def, field func(baseline.Totals) float64) metric.Family {
+// newFamilies returns the most important families first, because the last are left out if a scrape has no room for them.
+func (p *profiles) newFamilies() []*baselineFamily {
+	counter := func(d *metric.Def, field func(baseline.Totals) float64) *baselineFamily {
 		return &baselineFamily{p, d, &p.series.counters, func(s baselineSeries, _ int64) float64 { return field(s.Totals()) }}
 	}
-	status := func(d *metric.Def, list *[]baselineSeries, field func(baseline.Status) float64) metric.Family {
+	status := func(d *metric.Def, list *[]baselineSeries, field func(baseline.Status) float64) *baselineFamily {
 		return &baselineFamily{p, d, list, func(s baselineSeries, now int64) float64 { return field(s.Status(s.variant, now)) }}
 	}
-	gauge := func(d *metric.Def, list *[]baselineSeries, value func(baselineSeries, int64) float64) metric.Family {
+	gauge := func(d *metric.Def, list *[]baselineSeries, value func(baselineSeries, int64) float64) *baselineFamily {
 		return &baselineFamily{p, d, list, value}
 	}
 	incidents := &p.series.incidents
-	return []metric.Family{
+	return []*baselineFamily{
 		counter(BaselineObservations, func(t baseline.Totals) float64 { return t.Observations }),
 		counter(BaselineObserved, func(t baseline.Totals) float64 { return t.Observed }),
 		counter(BaselineExpected, func(t baseline.Totals) float64 { return t.Expected }),
@@ -83,32 +96,53 @@ func (p *profiles) families() []metric.Family {
 		counter(BaselineTolerance, func(t baseline.Totals) float64 { return t.Tolerance }),
 
 		status(BaselineDeviation, &p.series.tests, func(s baseline.Status) float64 { return s.Deviation }),
+		gauge(Silence, &p.series.silences, func(s baselineSeries, now int64) float64 { return s.Idle(now).Truncate(time.Second).Seconds() }),
+		gauge(SilenceUsual, &p.series.onsets, func(s baselineSeries, now int64) float64 {
+			return s.Cached(s.variant, now, func(now int64) float64 {
+				silence := s.Silence(now)
+				return [...]float64{silence.Usual, silence.Interrupted}[s.variant]
+			})
+		}),
 		status(IncidentExplained, incidents, func(s baseline.Status) float64 { return s.Explained }),
-		status(IncidentStart, incidents, func(s baseline.Status) float64 { return float64(s.Start / int64(time.Second)) }),
+		gauge(ThresholdApplies, &p.series.thresholds, func(s baselineSeries, now int64) float64 {
+			return float64(oneIf(s.At(now).ThresholdApplies(now)))
+		}),
+		gauge(RecentRate, &p.series.rates, func(s baselineSeries, now int64) float64 { return s.Cached(0, now, s.Recent) }),
+		gauge(BaselineLearning, &p.series.bots, func(s baselineSeries, _ int64) float64 { return float64(oneIf(s.IsLearning())) }),
+
 		status(IncidentObservations, incidents, func(s baseline.Status) float64 { return s.Observations }),
 		status(IncidentObserved, incidents, func(s baseline.Status) float64 { return s.Observed }),
 		status(IncidentExpected, incidents, func(s baseline.Status) float64 { return s.Expected }),
-
-		gauge(BaselineLearning, &p.series.bots, func(s baselineSeries, _ int64) float64 { return float64(oneIf(s.IsLearning())) }),
-		gauge(RecentRate, &p.series.rates, baselineSeries.Recent),
-		gauge(ThresholdApplies, &p.series.thresholds, func(s baselineSeries, now int64) float64 {
-			return float64(oneIf(s.ThresholdApplies(now)))
-		}),
-		gauge(Silence, &p.series.silences, func(s baselineSeries, now int64) float64 {
-			return s.Silence(now).Length.Truncate(time.Second).Seconds()
-		}),
-		gauge(SilenceUsual, &p.series.onsets, func(s baselineSeries, now int64) float64 {
-			silence := s.Silence(now)
-			return [...]float64{silence.Usual, silence.Interrupted}[s.variant]
-		}),
+		// Readers take a start as the sign that the other facts exist.
+		status(IncidentStart, incidents, func(s baseline.Status) float64 { return float64(s.Start / int64(time.Second)) }),
 	}
+}
+
+// omitted returns the families for which a scrape has no room. Prometheus would reject all of a scrape that is too large.
+func (p *profiles) omitted() []*baselineFamily {
+	total := 0
+	for i, f := range p.families {
+		total += len(*f.list)
+		if total > MaxBaselineSeries && total-MaxBaselineSeries > p.room() {
+			return p.families[i:]
+		}
+	}
+	return nil
+}
+
+// OmittedGauges returns the names of the [BaselineMetrics] that have no series because of [MaxBaselineSeries].
+func (s *Set) OmittedGauges() (names []string) {
+	for _, f := range s.profiles.omitted() {
+		names = append(names, f.def.Name)
+	}
+	return names
 }
 
 // exported returns the series that a scrape contains.
 func (f *baselineFamily) exported() []baselineSeries {
 	p := f.profiles
 	isGauge := f.def.Type == metric.TypeGauge
-	if p.stopped || p.withheld || isGauge && p.undetected {
+	if p.stopped || p.withheld || isGauge && (p.undetected || slices.Contains(p.omitted(), f)) {
 		return nil
 	}
 	return *f.list

@@ -47,11 +47,15 @@ func (r *baselineRun) train(events ...event.Event) {
 	r.wait(day)
 }
 
-// baselineValues returns the values of a baseline metric by kpi, item and outcome, summed over all bots.
+// baselineValues returns the values of a baseline metric by its labels from kpi on, summed over all bots.
 func baselineValues(s *Set, d *metric.Def) map[string]float64 {
+	return baselineValuesAt(s, d, s.Clock())
+}
+
+func baselineValuesAt(s *Set, d *metric.Def, now int64) map[string]float64 {
 	values := map[string]float64{}
 	f := s.Families()[slices.IndexFunc(s.Families(), func(f metric.Family) bool { return f.Def() == d })]
-	for i, v := range f.(metric.Scalars).Read(nil, 0) {
+	for i, v := range f.(metric.Scalars).Read(nil, now) {
 		labels := slices.DeleteFunc(f.Labels(nil, i)[2:], func(value string) bool { return value == "" })
 		values[strings.Join(labels, " ")] += v
 	}
@@ -80,7 +84,8 @@ func TestBaselinesAreDeclaredConsistently(t *testing.T) {
 	cappedKinds := map[event.Kind]bool{}
 	var outcomes []string
 	for _, l := range New(Defaults()).profiles.learners {
-		require.Contains(t, BaselineKPI.Values, l.Name)
+		require.Equal(t, !l.GaugesOnly, slices.Contains(BaselineKPI.Values, l.Name), l.Name)
+		require.Equal(t, len(l.Tests) > 0, slices.Contains(BaselineDeviation.Label("kpi").Values, l.Name), l.Name)
 		if l.outcome != "" {
 			outcomes = append(outcomes, l.outcome)
 		}
@@ -99,11 +104,12 @@ func TestBaselineSeriesAppearTogetherAtZero(t *testing.T) {
 	require.Empty(t, baselineValues(r.set, BaselineObserved))
 	r.send("", callOf("search", ""))
 	all := series(r.set, r.stored)
-	for _, d := range BaselineMetrics {
+	for _, d := range BaselineCounters {
 		require.Equal(t, map[string]float64{"tool_errors search": 0}, baselineValues(r.set, d))
 		require.Contains(t, all, d.Name+`{bot="b",channel="web",kpi="tool_errors",outcome="",segment="",tool="search"}`)
 	}
-	require.Len(t, all, r.set.Samples()+len(BaselineMetrics), "the series limit excludes the baselines")
+	gauges := []*metric.Def{BaselineDeviation, RecentRate, ThresholdApplies}
+	require.Len(t, all, r.set.Samples()+len(BaselineCounters)+len(gauges), "the series limit excludes the baselines")
 }
 
 func TestOneChatAddsAtMostTwoFailures(t *testing.T) {
@@ -191,7 +197,7 @@ func TestSegmentBaselinesObserveEngagedChatsOfNamedSegments(t *testing.T) {
 	require.Equal(t, "2 of 4", r.observed("segment_outcome gold abandoned"))
 	require.Equal(t, "1 of 4", r.observed("segment_outcome gold escalated"))
 	require.Equal(t, "4 of 6", r.observed("abandonment"))
-	require.Equal(t, 2, r.set.profiles.items)
+	require.Equal(t, 2, r.set.profiles.items.used)
 }
 
 func TestBaselinesRetireWithTheirToolOrSegment(t *testing.T) {
@@ -215,7 +221,7 @@ func TestBaselinesRetireWithTheirToolOrSegment(t *testing.T) {
 			}
 		}
 		require.ElementsMatch(t, want, items)
-		require.Len(t, want, r.set.profiles.items)
+		require.Len(t, want, r.set.profiles.items.used)
 	}
 }
 
@@ -242,13 +248,38 @@ func TestBoundOnProfilesFitsTheDefaultSeriesLimit(t *testing.T) {
 				r.set.profiles.admit(l, metric.Pair(r.set.pairs.Len()-1), "")
 			}
 		}
-		return len(r.set.profiles.subjects), r.set.pairs.Len()
+		return r.set.profiles.bots.used, r.set.pairs.Len()
 	}
 	profiles, pairs := count()
 	require.Less(t, profiles, maxBotProfiles, "for %d bots", pairs)
 	cfg.MaxSeries *= 2
 	profiles, _ = count()
 	require.Equal(t, maxBotProfiles, profiles)
+}
+
+func TestGaugesAreOmittedIfTheyWouldMakeAScrapeTooLarge(t *testing.T) {
+	require.LessOrEqual(t, len(BaselineCounters)*(maxBotProfiles+maxItemProfiles), MaxBaselineSeries)
+	cfg := Defaults()
+	cfg.MaxBots, cfg.MaxTools = 2000, maxItemProfiles
+	r := newBaselineRun(cfg)
+	for i := range maxItemProfiles {
+		r.send("", callOf(strconv.Itoa(i), ""))
+	}
+	removals := r.set.Removals()
+	for bot := 0; r.set.OmittedGauges() == nil; bot++ {
+		require.Less(t, bot, cfg.MaxBots)
+		r.send("", event.Event{Kind: event.Custom, Bot: strconv.Itoa(bot)})
+		for _, l := range r.set.profiles.learners {
+			r.set.profiles.admit(l, metric.Pair(r.set.pairs.Len()-1), "")
+		}
+		require.LessOrEqual(t, metric.Samples(r.set.Families()), cfg.MaxSeries+MaxBaselineSeries)
+	}
+	require.NotEqual(t, removals, r.set.Removals())
+	require.Empty(t, baselineValues(r.set, BaselineLearning))
+	require.NotEmpty(t, baselineValues(r.set, BaselineDeviation))
+
+	cfg.MaxSeries *= 2
+	require.Empty(t, r.set.Reconfigure(cfg).OmittedGauges())
 }
 
 func TestSnapshotOfProfilesIgnoresLaterObservations(t *testing.T) {
@@ -309,7 +340,7 @@ func TestBaselinesOfPartitionsAddUp(t *testing.T) {
 			parts[1-own].Apply(at.UnixNano(), nil, &event.Reject{Reason: event.Malformed}) // advances stream time
 		}
 		all := map[[2]string]sums{}
-		for _, d := range BaselineMetrics {
+		for _, d := range BaselineCounters {
 			for kpi, v := range baselineValues(whole, d) {
 				all[[2]string{d.Name, kpi}] = sums{v, baselineValues(parts[0], d)[kpi] + baselineValues(parts[1], d)[kpi]}
 			}

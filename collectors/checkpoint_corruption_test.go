@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -107,6 +108,30 @@ func TestRestoreHandlesCorruptSections(t *testing.T) {
 		})
 	}
 	require.Greater(t, rejected, times/4)
+}
+
+func TestRestoreHandlesCorruptDetectors(t *testing.T) {
+	r := newTrainedRun(Defaults())
+	r.chat(100, time.Second, llmDownChat...)
+	saved := encodeSections(r.set.Sections())
+	detectors := &saved[slices.IndexFunc(saved, func(s RawSection) bool { return s.Name == DetectorsSection })]
+	intact := detectors.Data
+	detectors.Data = intact[:len(intact)-1]
+	require.ErrorContains(t, New(Defaults()).Restore(saved), "section detectors")
+
+	random := rand.New(rand.NewPCG(7, 8))
+	for range scaled(2000, 100) {
+		var what string
+		detectors.Data, what = corrupt(random, intact)
+		r.set = New(Defaults())
+		require.NotPanics(t, func() {
+			if r.set.Restore(saved) == nil {
+				r.incidents(time.Hour)
+				r.chat(2, time.Minute, llmDownChat...)
+				series(r.set, r.stored)
+			}
+		}, what)
+	}
 }
 
 func corrupt(r *rand.Rand, b []byte) (damaged []byte, what string) {

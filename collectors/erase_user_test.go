@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -41,6 +42,11 @@ func requireSameTotals(t require.TestingT, before, after *Set) {
 	for i, f := range before.Families() {
 		was, is := samples(f, before.Clock()), samples(after.Families()[i], after.Clock())
 		require.Len(t, is, len(was))
+		if IsBaseline(f.Def()) { // a checkpoint does not keep the order of these series
+			byID := func(a, b sample) int { return strings.Compare(a.id(), b.id()) }
+			slices.SortFunc(was, byID)
+			slices.SortFunc(is, byID)
+		}
 		for k := range was {
 			if isWindowed(f.Def()) {
 				require.LessOrEqual(t, is[k].value, was[k].value)

@@ -1,6 +1,7 @@
 package collectors
 
 import (
+	"math"
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -11,10 +12,14 @@ import (
 // when they read a checkpoint.
 const slotsSection = "label_slots"
 
-// Removals returns how many series have been removed since the Set was created or restored, because
-// their label values were retired (see [metric.LabelLimit]). As long as the result stays the same,
+// Removals returns a number that changes whenever series are removed, because their label values were retired (see
+// [metric.LabelLimit]) or because of [MaxBaselineSeries]. It is 0 until then. As long as the result stays the same,
 // the families only gain series, and the index of a series does not change.
-func (s *Set) Removals() uint64 { return s.pairs.Removals() + s.profiles.removals }
+func (s *Set) Removals() uint64 {
+	retired := s.pairs.Removals() + s.profiles.removals
+	// A retirement can make room for omitted families, and the two changes must not cancel out.
+	return retired*uint64(len(BaselineMetrics)) + uint64(len(s.profiles.omitted()))
+}
 
 // RetiredFamilies returns the counts of all removed series, with "__other__" in place of the retired
 // label values. Add them to [Set.Families] to get all-time totals. They must not be exposed to
@@ -31,7 +36,10 @@ func (s *Set) RetiredFamilies() (list []metric.Family) {
 // KeepRetiredSeries stops the Set from removing series. A retired label value still gives up its
 // slot, but its series keep their labels and counts. This suits a caller that replays a bounded
 // number of events and needs their whole history. Such a Set must not be saved.
-func (s *Set) KeepRetiredSeries() { s.pairs.KeepRetiredSeries() }
+func (s *Set) KeepRetiredSeries() {
+	s.pairs.KeepRetiredSeries()
+	s.profiles.room = func() int { return math.MaxInt }
+}
 
 // slotSavers returns the states that the given modules save in slotsSection, keyed by name.
 func slotSavers(modules []*Module) map[string]metric.Saver {

@@ -128,7 +128,8 @@ func sumOverPairs(s *Set) map[string]float64 {
 	var h metric.HistogramValue
 	for _, f := range s.Families() {
 		d := f.Def()
-		if !d.PerPair() || strings.HasPrefix(d.Name, "bot_handover_oldest_") || d == LastEvent {
+		// Each bot learns its own baselines, so they depend on which bots share a label.
+		if !d.PerPair() || IsBaseline(d) || strings.HasPrefix(d.Name, "bot_handover_oldest_") || d == LastEvent {
 			continue
 		}
 		var values []float64
@@ -167,12 +168,7 @@ func TestRaisingBotLimitKeepsTotals(t *testing.T) {
 		want := replayWithChanges(many, lines, nil)
 		at := rapid.IntRange(0, len(lines)-1).Draw(t, "change")
 		have := replayWithChanges(few, lines, map[int]Config{at: many})
-		wantSums, haveSums := sumOverPairs(want.set), sumOverPairs(have.set)
-		// Each bot learns its own baseline, so the baselines depend on which bots share a label.
-		isBaseline := func(id string, _ float64) bool { return hasAnyPrefix(id, []string{"bot_baseline_"}) }
-		maps.DeleteFunc(wantSums, isBaseline)
-		maps.DeleteFunc(haveSums, isBaseline)
-		require.Empty(t, reference.Differences(wantSums, haveSums))
+		require.Empty(t, reference.Differences(sumOverPairs(want.set), sumOverPairs(have.set)))
 		restarted := replayWithChanges(few, lines[:at+1], map[int]Config{at: many}).restarted(t)
 		restarted.applyAll(lines[at+1:])
 		require.Equal(t, series(restarted.set, restarted.set.Clock()), series(have.set, have.set.Clock()))

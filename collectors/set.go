@@ -81,7 +81,11 @@ func newSet(cfg Config) *Set {
 		}
 	}
 	s.profiles = newProfiles(s.modules, s.pairs, s.sessions)
-	s.allFamilies = slices.Concat(s.families, s.profiles.families())
+	s.profiles.room = func() int { return cfg.MaxSeries - s.Samples() }
+	s.allFamilies = slices.Clone(s.families)
+	for _, f := range s.profiles.families {
+		s.allFamilies = append(s.allFamilies, f)
+	}
 	return s
 }
 

@@ -23,7 +23,7 @@ func TestEmptySetHasOnlyStreamCounters(t *testing.T) {
 
 // The first event of a bot and channel must create a series for every combination of enum label
 // values, whatever the event's kind. Metrics with a free-form label, such as a model name, must
-// stay empty.
+// stay empty. A baseline has no series until its first observation.
 func TestFirstEventCreatesAllEnumSeries(t *testing.T) {
 	f := newReplayer(Defaults())
 	f.apply(eventAt("2026-03-02T09:00:00Z", "csat.offered", "c", ""))
@@ -32,7 +32,7 @@ func TestFirstEventCreatesAllEnumSeries(t *testing.T) {
 		for _, l := range d.Labels[min(2, len(d.Labels)):] {
 			want *= len(l.Values) // 0 for a free-form label
 		}
-		if d.PerPair() {
+		if d.PerPair() && !IsBaseline(d) {
 			require.Equal(t, want, family.Len(), d.Name)
 		}
 	}

@@ -31,7 +31,7 @@ func applyDelayed(messages []reference.Message, late time.Duration) *Set {
 
 // metricNames returns the names of the metrics that match a predicate.
 func metricNames(is func(*metric.Def) bool) (names []string) {
-	for _, d := range allDefs() {
+	for _, d := range append(allDefs(), alertGauges...) {
 		if is(d) {
 			names = append(names, d.Name)
 		}
@@ -49,7 +49,7 @@ func isAgeGauge(d *metric.Def) bool {
 // dependsOnStoredTime reports whether a metric depends on when messages were stored, rather than on
 // their event times.
 func dependsOnStoredTime(d *metric.Def) bool {
-	return isAgeGauge(d) || d == UserMessages || d == EventDelay || d == ClockDoubted || d == LLMMonthCost
+	return isAgeGauge(d) || d == UserMessages || d == EventDelay || d == ClockDoubted || d == LLMMonthCost || slices.Contains(alertGauges, d)
 }
 
 func hasAnyPrefix(id string, names []string) bool {
@@ -89,7 +89,11 @@ func TestReadingAheadEqualsTick(t *testing.T) {
 	gauges := metricNames(func(d *metric.Def) bool { return d.Type == metric.TypeGauge })
 	read := func(s *Set, now int64) map[string]float64 {
 		all := series(s, now)
-		maps.DeleteFunc(all, func(id string, _ float64) bool { return !hasAnyPrefix(id, gauges) })
+		maps.DeleteFunc(all, func(id string, _ float64) bool {
+			// Like the counters, the baselines observe a chat that times out only when a message closes it.
+			ofClosedChats := strings.Contains(id, `kpi="abandonment"`) || strings.Contains(id, `kpi="segment_outcome"`)
+			return ofClosedChats || !hasAnyPrefix(id, gauges)
+		})
 		return all
 	}
 	lead := []time.Duration{time.Second, 25 * time.Minute, 90 * time.Minute, 5 * time.Hour, 23 * time.Hour}
@@ -131,7 +135,8 @@ func TestBurstChangesNothing(t *testing.T) {
 
 // TestPartitionsAddUp splits a stream by user between two Sets, and restarts them periodically. The
 // sum of their metrics, including the distinct users, must equal the metrics of the whole stream
-// and match the reference implementation. Gauges in seconds cannot be summed, so they are skipped.
+// and match the reference implementation. Gauges in seconds and the gauges for alerts cannot be
+// summed, so they are skipped.
 func TestPartitionsAddUp(t *testing.T) {
 	for seed := range scaled[int64](5, 2) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -153,7 +158,7 @@ func TestPartitionsAddUp(t *testing.T) {
 					sum[id] += v
 				}
 			}
-			running := metricNames(isAgeGauge)
+			running := metricNames(func(d *metric.Def) bool { return isAgeGauge(d) || slices.Contains(alertGauges, d) })
 			notAdded := func(id string, _ float64) bool { return hasAnyPrefix(id, running) }
 			maps.DeleteFunc(want, notAdded)
 			maps.DeleteFunc(sum, notAdded)

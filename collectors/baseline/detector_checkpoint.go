@@ -48,12 +48,7 @@ func (s *Subject) LoadDetectors(r *codec.Reader) {
 			}
 		},
 	)
-	if s.pending != (tally{}) {
-		s.monitor.pending = append(s.monitor.pending, s)
-	}
-	if s.HasHadIncident(0) || s.HasHadIncident(1) {
-		s.monitor.track(s)
-	}
+	s.monitor.resume(s)
 }
 
 // visit passes each stored field to a function that reads or writes it.

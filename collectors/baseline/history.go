@@ -15,7 +15,8 @@ func (p *Profile) at(hour int64) tally {
 	case number == p.today.number:
 		return p.today.hours[hour%hoursPerDay]
 	}
-	for i := len(p.past) - 1; i >= 0 && p.past[i].number >= number; i-- {
+	// The first index is the right one unless a later day had no observations.
+	for i := max(int64(len(p.past))-(p.today.number-number), 0); i < int64(len(p.past)) && p.past[i].number <= number; i++ {
 		if p.past[i].number == number {
 			return p.past[i].hours[hour%hoursPerDay]
 		}

@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -12,6 +13,14 @@ type Monitor struct {
 	pending  []*Subject            // the subjects that have observations in this minute
 	troubled map[string][]*Subject // for each bot, the subjects that have had an incident
 	open     []*Subject            // the subjects that have an open incident
+	preview  *preview              // cached; nil after any change
+}
+
+// preview holds copies of the subjects that change if the monitor advances to a minute, as they will be then.
+type preview struct {
+	minute   int64
+	subjects map[*Subject]*Subject
+	opened   bool // the result of Monitor.Advance
 }
 
 // Add returns a new subject that has learned nothing.
@@ -21,6 +30,7 @@ func (m *Monitor) Add(spec *Spec, bot, channel string) *Subject {
 
 // Remove forgets a subject and its incidents.
 func (m *Monitor) Remove(s *Subject) {
+	m.preview = nil
 	same := func(other *Subject) bool { return other == s }
 	m.pending = slices.DeleteFunc(m.pending, same)
 	m.open = slices.DeleteFunc(m.open, same)
@@ -37,9 +47,12 @@ func (m *Monitor) Advance(now int64) (opened bool) {
 
 func (m *Monitor) startMinute(minute int64) (opened bool) {
 	m.minute = minute
+	m.preview = nil
 	for _, s := range m.pending {
+		wasOpen := s.hasOpenIncident()
+		wasTroubled := s.isTroubled()
 		if s.judge() {
-			m.track(s)
+			m.track(s, wasOpen, wasTroubled)
 			opened = true
 		}
 	}
@@ -55,22 +68,77 @@ func (m *Monitor) startMinute(minute int64) (opened bool) {
 	return opened
 }
 
-// track adds a subject that has had an incident to the monitor's lists.
-func (m *Monitor) track(s *Subject) {
-	if s.hasOpenIncident() && !slices.Contains(m.open, s) {
+// track adds a subject to the lists of incidents to which it belongs, unless it is on them already.
+func (m *Monitor) track(s *Subject, wasOpen, wasTroubled bool) {
+	if s.hasOpenIncident() && !wasOpen {
 		m.open = append(m.open, s)
 	}
 	if m.troubled == nil {
 		m.troubled = map[string][]*Subject{}
 	}
-	if !slices.Contains(m.troubled[s.bot], s) {
+	if s.isTroubled() && !wasTroubled {
 		m.troubled[s.bot] = append(m.troubled[s.bot], s)
 	}
+}
+
+// resume adds a subject whose state was loaded or copied to the monitor's lists.
+func (m *Monitor) resume(s *Subject) {
+	if s.pending != (tally{}) {
+		m.pending = append(m.pending, s)
+	}
+	m.track(s, false, false)
+}
+
+// Anticipate reports what [Monitor.Advance] would report, but does not advance. Only messages may advance the monitor, because
+// its state would otherwise depend on when it was read.
+func (m *Monitor) Anticipate(now int64) (opened bool) {
+	minute := minuteOf(now)
+	if minute <= m.minute {
+		return false
+	}
+	if m.preview == nil || m.preview.minute != minute {
+		m.preview = m.newPreview(minute)
+	}
+	return m.preview.opened
+}
+
+// newPreview advances all subjects together, because an incident and its cause can open in the same minute.
+func (m *Monitor) newPreview(minute int64) *preview {
+	var ahead Monitor
+	copies := map[*Subject]*Subject{}
+	for _, s := range slices.Concat(m.pending, m.open) {
+		if copies[s] == nil {
+			c := *s
+			c.monitor = &ahead
+			copies[s] = &c
+			ahead.resume(&c)
+		}
+	}
+	for bot := range m.troubled {
+		for _, s := range m.troubled[bot] {
+			if copies[s] == nil {
+				ahead.resume(s) // its incidents are closed, so it is only read
+			}
+		}
+	}
+	return &preview{minute, copies, ahead.startMinute(minute)}
+}
+
+// At returns the subject as it will be when the monitor has advanced to now. The result must only be read.
+func (s *Subject) At(now int64) *Subject {
+	m := s.monitor
+	if minuteOf(now) <= m.minute {
+		return s
+	}
+	m.Anticipate(now)
+	return cmp.Or(m.preview.subjects[s], s)
 }
 
 func (s *Subject) hasOpenIncident() bool {
 	return s.detectors[0].incident.isOpen() || s.detectors[1].incident.isOpen()
 }
+
+func (s *Subject) isTroubled() bool { return s.HasHadIncident(0) || s.HasHadIncident(1) }
 
 // HasHadIncident reports whether the test with the given index has ever found an incident.
 func (s *Subject) HasHadIncident(test int) bool { return s.detectors[test].incident.exists() }

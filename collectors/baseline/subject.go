@@ -54,8 +54,15 @@ type Subject struct {
 	spec         *Spec
 	bot, channel string
 	profile      *Profile
-	frozen       bool // a snapshot refers to the profile, so it must be copied before it changes
+	frozen       bool    // a snapshot refers to the profile, so it must be copied before it changes
+	memos        [2]memo // see Subject.Cached
 	state
+}
+
+// memo is a value that was calculated in an hour, which is counted from 1 at the Unix epoch.
+type memo struct {
+	hour  int64
+	value float64
 }
 
 // state holds what a subject remembers besides its profile.
@@ -94,6 +101,8 @@ func (s *Subject) Learn(at int64, count, sum uint32) {
 
 // edit returns the profile for writing.
 func (s *Subject) edit() *Profile {
+	s.monitor.preview = nil
+	s.memos = [2]memo{}
 	if s.frozen {
 		s.profile = s.profile.clone()
 		s.frozen = false
@@ -166,17 +175,10 @@ type Status struct {
 // Status returns the result of the test with the given index in Spec.Tests. If the monitor has not advanced to now because
 // no message has arrived, the result anticipates that.
 func (s *Subject) Status(test int, now int64) Status {
-	idle := minuteOf(now) - minuteOf(s.last)
-	if idle > maxIdle {
+	if minuteOf(now)-minuteOf(s.last) > maxIdle {
 		return Status{}
 	}
-	if idle > 0 && s.pending != (tally{}) {
-		ahead := *s
-		ahead.judge()
-		ahead.explain(minuteOf(now))
-		return ahead.status(test)
-	}
-	return s.status(test)
+	return s.At(now).status(test)
 }
 
 func (s *Subject) status(test int) Status {
@@ -206,6 +208,21 @@ func (s *Subject) status(test int) Status {
 		status.Expected /= percent
 	}
 	return status
+}
+
+// Idle returns the time since the latest observation.
+func (s *Subject) Idle(now int64) time.Duration { return max(time.Duration(now-s.last), 0) }
+
+// Cached returns calculate(now), and reuses the result until the next observation or hour. It suits [Subject.Recent] and the
+// usual numbers of a [Silence], which each read up to a week of the profile. A subject has the slots 0 and 1.
+func (s *Subject) Cached(slot int, now int64, calculate func(now int64) float64) float64 {
+	hour := now/int64(time.Hour) + 1
+	m := &s.memos[slot]
+	expiresSoon := hour-minuteOf(s.last)/minutesPerHour == maxIdle/minutesPerHour+1 // those results change within this hour
+	if m.hour != hour || expiresSoon {
+		*m = memo{hour, calculate(now)}
+	}
+	return m.value
 }
 
 // IsLearning reports whether the subject has too few observations to have a usual value.

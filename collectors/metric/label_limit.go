@@ -105,7 +105,7 @@ func (l *LabelLimit) admit(k *seriesKey, positions []int, clock int64) bool {
 }
 
 // Lookup returns the label value under which a value is counted, without admitting it. The limit must apply to
-// one label per bot and channel.
+// one label.
 func (l *LabelLimit) Lookup(p Pair, value string) string {
 	if !l.perPair {
 		p = 0

@@ -36,7 +36,8 @@ func followLimits[V seriesValues[V]](live, retired V, limits []*LabelLimit) {
 	}
 }
 
-// OnRetire registers a function that removes the series of a retired value. It is not called after [Pairs.KeepRetiredSeries].
+// OnRetire registers a function that removes the series of a retired value. It is called for every pair if the limit
+// is not per pair, and never after [Pairs.KeepRetiredSeries].
 func (l *LabelLimit) OnRetire(pairs *Pairs, remove func(p Pair, value string)) {
 	l.followers = append(l.followers, func(a admittedKey, _ int64) {
 		switch {

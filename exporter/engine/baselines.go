@@ -47,14 +47,22 @@ func (e *Engine) SeedBaselines(ctx context.Context, listStored func() ([]history
 	e.log.Info("seeded the baselines from the report history", "files", files, "took", time.Since(start).Round(time.Millisecond))
 }
 
-// warnIfBaselinesFull logs at most one warning in each process. The caller must hold e.mu.
+// warnIfBaselinesFull logs each warning at most once in a process. The caller must hold e.mu.
 func (e *Engine) warnIfBaselinesFull() {
-	if e.baselinesFull || !e.set.BaselinesFull() {
+	const manual = "deploy/docs/reference/metrics.md#series-limit"
+	if !e.baselinesFull && e.set.BaselinesFull() {
+		e.baselinesFull = true
+		e.log.Warn("reached the maximum number of baselines; alerts cannot learn the usual values of further tools, segments, evaluators or bots",
+			"see", manual)
+	}
+	if e.gaugesOmitted {
 		return
 	}
-	e.baselinesFull = true
-	e.log.Warn("reached the maximum number of baselines; alerts cannot learn the usual values of further tools, segments or bots",
-		"see", "deploy/docs/reference/metrics.md#series-limit")
+	if omitted := e.set.OmittedGauges(); omitted != nil {
+		e.gaugesOmitted = true
+		e.log.Warn("no room for all gauges that the alerts read; raise limits.series and the sample_limit of the scrape job",
+			"omitted", omitted, "see", manual)
+	}
 }
 
 // hasBaselines reports whether a checkpoint that is being written includes the baselines.

@@ -53,6 +53,7 @@ type Engine struct {
 	mistakes        *mistakes.Detector
 	traceSummaries  tracesummary.Board
 	baselinesFull   bool // whether the engine has warned about the bound on baselines
+	gaugesOmitted   bool // whether the engine has warned that gauges do not fit into a scrape
 	// requiredCount is the number of messages that must have been applied before KPIs are served. It is
 	// normally the number that the last scrape included, so that no counter appears to decrease
 	// after a restart.

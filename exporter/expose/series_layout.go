@@ -181,6 +181,7 @@ const maxNewSeriesPerCopy = 1 << 14
 // some of them and returns false. The caller must then release the Set, call Intern, and call Copy
 // again.
 func (l *Layout) Copy(c *Snapshot, set *collectors.Set, now int64) bool {
+	set.AnticipateIncidents(now)
 	budget := maxNewSeriesPerCopy
 	if l.attach(set) {
 		budget = math.MaxInt // otherwise, frequent removals could keep the snapshot from ever being completed

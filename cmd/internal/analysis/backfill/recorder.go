@@ -171,6 +171,7 @@ func ceil(t, step int64) int64 {
 // record records the values that changed since the previous step. If hasNewMessages is false, only
 // gauges can have changed.
 func (r *Recorder) record(at int64, hasNewMessages bool) {
+	r.set.AnticipateIncidents(at)
 	r.addNewSeries()
 	if r.window.Steps > 0 && r.needsNewWindow(at) {
 		r.flush()
