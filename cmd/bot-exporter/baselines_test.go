@@ -13,6 +13,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -46,23 +47,78 @@ func TestBaselinesAreSeededOnceAfterEachUpgrade(t *testing.T) {
 	}
 }
 
+func TestIncidentOutlastsAnUpgradeAndARollback(t *testing.T) {
+	p, storage := newPastDays(t, "UTC"), "--storage.path="+t.TempDir()
+	p.messages = nil
+	began := p.day(28)
+	for at := p.day(24); at.Before(p.day(29)); at = at.Add(5 * time.Minute) {
+		for _, kind := range []event.Kind{event.MessageUser, event.ToolCalled, event.EvaluationGiven} {
+			e := event.New(kind, "/shop", strconv.Itoa(len(p.messages)), at)
+			e.Bot, e.Channel, e.Chat, e.User, e.Tool = "shop", "web", at.String(), "ann", "search"
+			e.Evaluator, e.HasGrade, e.Grade = "tone", true, 0.8e9
+			if !at.Before(began) {
+				e.Error, e.Grade = "timeout", 0.1e9
+			}
+			p.messages = append(p.messages, embedded.Message{Subject: "bot.events.shop.web", Stored: at, Data: e.AppendJSON(nil, "")})
+		}
+	}
+	released := proctest.BuildRelease(t, "ac85965a", t.TempDir())
+	for _, day := range []float64{28.3, 28.6} { // the second round begins with a rollback
+		broker, n := p.broker(day)
+		d := waitForListener(t, proctest.Start(t, exec.Command(released, storage, broker, "--web.listen-address=127.0.0.1:0")))
+		d.waitForSequence(n)
+		require.Equal(t, day == 28.6, strings.Contains(d.Err.String(), "restored checkpoint"))
+		d.Ready()
+		expected := d.value(collectors.BaselineExpected.Name)
+		require.Zero(t, d.Stop(syscall.SIGTERM))
+
+		d = startServe(t, storage, broker)
+		d.Until("the gauges are served", func() bool { return d.value(collectors.BaselineDeviation.Name) >= 0 })
+		require.InDelta(t, expected, d.value(collectors.BaselineExpected.Name), 1e-9)
+		for _, subject := range []string{`tool="search"`, `evaluator="tone"`} {
+			require.GreaterOrEqual(t, d.value(collectors.BaselineDeviation.Name, subject), 1.0, subject)
+			require.EqualValues(t, began.Unix(), d.value(collectors.IncidentStart.Name, subject), subject)
+		}
+		require.Positive(t, d.value(collectors.SilenceUsual.Name))
+		require.Zero(t, d.Stop(syscall.SIGTERM))
+
+		broker, n = p.broker(day + 0.1)
+		d = startServe(t, storage, broker)
+		d.waitForSequence(n)
+		require.Zero(t, d.Stop(syscall.SIGTERM))
+	}
+}
+
 func TestReplayAndBackfillWriteTheSameBaselines(t *testing.T) {
 	start := time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC)
 	var lines []byte
-	for i := range 104 {
+	for i := range 200 {
 		e := event.New(event.CSATSubmitted, "/shop", strconv.Itoa(i), start.AddDate(0, 0, i/100))
-		e.Bot, e.Channel, e.Chat, e.Score = "shop", "web", e.ID, 3
+		e.Bot, e.Channel, e.Chat, e.Score = "shop", "web", e.ID, uint8(5-i/100*4)
 		lines = append(e.AppendJSON(lines, ""), '\n')
 	}
+	e := event.New(event.MessageUser, "/shop", "last", start.Add(25*time.Hour))
+	e.Bot, e.Channel, e.Chat, e.User = "shop", "web", e.ID, "ann"
+	lines = append(e.AppendJSON(lines, ""), '\n')
 	events := testutil.TempFile(t, "events.ndjson", string(lines))
 	_, replayed, _ := runCommand(t, "", "replay", events)
-	require.Equal(t, 4.0, metricValue(replayed, collectors.BaselineObservations.Name, `kpi="csat"`))
-	require.Equal(t, 12.0, metricValue(replayed, collectors.BaselineObserved.Name, `kpi="csat"`))
+	require.Equal(t, 100.0, metricValue(replayed, collectors.BaselineObservations.Name, `kpi="csat"`))
+	require.Equal(t, 100.0, metricValue(replayed, collectors.BaselineObserved.Name, `kpi="csat"`))
+	require.GreaterOrEqual(t, metricValue(replayed, collectors.BaselineDeviation.Name, `kpi="csat"`), 1.0)
+	require.EqualValues(t, start.AddDate(0, 0, 1).Unix(), metricValue(replayed, collectors.IncidentStart.Name))
+	require.Zero(t, metricValue(replayed, collectors.Silence.Name), "the time of the last event stands for now")
 	code, backfilled, stderr := runCommand(t, "", "backfill", "--events="+events, "--step=1h", "--output=-")
 	require.Zero(t, code, stderr)
 	for _, d := range collectors.BaselineMetrics {
-		samples := regexp.MustCompile(`(?m)^(`+d.Name+`\{.*kpi="csat".*\} \S+) \S+$`).FindAllStringSubmatch(backfilled, -1)
+		subject := `kpi="csat"`
+		switch d {
+		case collectors.RecentRate:
+			subject = `kpi="handover"`
+		case collectors.Silence, collectors.SilenceUsual:
+			subject = `bot="shop"`
+		}
+		samples := regexp.MustCompile(`(?m)^(`+d.Name+`\{.*`+subject+`.*\} \S+) \S+$`).FindAllStringSubmatch(backfilled, -1)
 		require.NotEmpty(t, samples, d.Name)
-		require.Equal(t, metricValue(replayed, d.Name, `kpi="csat"`), metricValue(samples[len(samples)-1][1], d.Name), d.Name)
+		require.Equal(t, metricValue(replayed, d.Name, subject), metricValue(samples[len(samples)-1][1], d.Name), d.Name)
 	}
 }

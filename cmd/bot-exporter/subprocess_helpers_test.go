@@ -75,14 +75,15 @@ func (d *serverProcess) waitForSequence(seq uint64) {
 	d.Applied(int(seq))
 }
 
-// kpis returns the KPI lines of a scrape. It omits the exporter's own metrics and the age of the
-// oldest waiting handover, which changes with the wall clock.
+// kpis returns the KPI lines of a scrape. It omits the exporter's own metrics and the gauges of the
+// oldest waiting handover and of silences, which change with the wall clock.
 func (d *serverProcess) kpis() string {
 	_, text := d.Get("/metrics")
 	var b strings.Builder
 	for line := range strings.Lines(text) {
 		name := strings.TrimPrefix(strings.TrimPrefix(line, "# HELP "), "# TYPE ")
-		if strings.HasPrefix(name, "bot_") && !strings.HasPrefix(name, "bot_exporter_") && !strings.Contains(name, "_oldest_") {
+		followsClock := strings.Contains(name, "_oldest_") || strings.HasPrefix(name, "bot_silence_")
+		if strings.HasPrefix(name, "bot_") && !strings.HasPrefix(name, "bot_exporter_") && !followsClock {
 			b.WriteString(line)
 		}
 	}

@@ -14,8 +14,12 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/expose"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // storeWithoutBaselines returns a store that has counted the messages, and has a report history but no baselines.
@@ -24,7 +28,9 @@ func storeWithoutBaselines(t *testing.T, messages []stream.Message) *memoryStore
 	store := &memoryStore{}
 	historyAfter(t, messages, store, store.storedDays)
 	cp := store.newest()
-	cp.Raw = slices.DeleteFunc(cp.Raw, func(s collectors.RawSection) bool { return s.Name == collectors.BaselinesSection })
+	cp.Raw = slices.DeleteFunc(cp.Raw, func(s collectors.RawSection) bool {
+		return s.Name == collectors.BaselinesSection || s.Name == collectors.DetectorsSection
+	})
 	return store
 }
 
@@ -64,6 +70,30 @@ func TestSeededBaselinesAreServedAfterACheckpointAndSurviveACrash(t *testing.T) 
 	r.waitLive(b.last())
 	require.Equal(t, want, r.state())
 	require.NotContains(t, r.log.String(), "seeded")
+}
+
+func TestUpgradeWithoutDetectorsKeepsTheCountersAndSeedsTheOtherBaselines(t *testing.T) {
+	t.Parallel()
+	all := messagesOfDays()
+	store := &memoryStore{}
+	historyAfter(t, all, store, store.storedDays)
+	cp := store.newest()
+	cp.Raw = slices.DeleteFunc(cp.Raw, func(s collectors.RawSection) bool { return s.Name == collectors.DetectorsSection })
+	r := runWith(t, testConfig(), newBroker(all), store, func(e *Engine) { e.SeedBaselines(t.Context(), store.listDays) })
+	r.waitLive(uint64(len(all)))
+
+	want := oracle(testConfig(), all)
+	r.Read(func(have *collectors.Set) {
+		require.Equal(t, digestOf(want.Sections()), digestOf(have.Sections()), "replicas must agree although their detectors differ")
+		require.NotEqual(t, encodeSections(want.Sections()), encodeSections(have.Sections()))
+		for i, f := range want.Families() {
+			if d := f.Def(); collectors.IsBaseline(d) && !strings.HasPrefix(d.Name, "bot_incident_") {
+				require.Positive(t, f.Len(), d.Name)
+				require.Equal(t, countsOf(f), countsOf(have.Families()[i]), d.Name)
+				require.Equal(t, f.Len(), have.Families()[i].Len(), d.Name)
+			}
+		}
+	})
 }
 
 func TestUnreadableHistoryDoesNotStopTheBaselines(t *testing.T) {
@@ -127,5 +157,42 @@ func TestBoundOnBaselinesIsLoggedOnce(t *testing.T) {
 		b.publish(all[tools-2+i])
 		r.waitLive(b.last())
 		require.Equal(t, want, strings.Count(r.log.String(), "maximum number of baselines"))
+	}
+}
+
+func TestOmittedGaugesAreLoggedOnceAndLeaveTheScrapeIntact(t *testing.T) {
+	testutil.Slow(t)
+	t.Parallel()
+	var all []stream.Message
+	add := func(bot int, kind event.Kind) {
+		e := event.New(kind, "/shop", strconv.Itoa(len(all)), time.Date(2026, 3, 2, 6, 0, 0, 0, time.UTC))
+		e.Bot, e.Channel, e.Chat, e.User, e.Message, e.Tool = strconv.Itoa(bot), "web", "c", "u", e.ID, e.ID
+		e.Score, e.Rating, e.Provider, e.Model = 3, event.Positive, "p", "m"
+		all = append(all, stream.Message{Seq: uint64(len(all) + 1), Time: e.Time, Data: e.AppendJSON(nil, "")})
+	}
+	const tools = 8000
+	for i := range tools {
+		add(i/100, event.ToolCalled)
+	}
+	for bot := range 1000 {
+		for _, kind := range []event.Kind{event.MessageUser, event.MessageBot, event.LLMCalled, event.FeedbackGiven, event.CSATSubmitted, event.ChatEnded} {
+			add(bot, kind)
+		}
+	}
+	b := newBroker(all[:tools])
+	r := run(t, testConfig(func(c *config.Config) { c.KPIs.MaxBots, c.KPIs.MaxSeries = 1000, 400_000 }), b, &memoryStore{})
+	var layout expose.Layout
+	for i, added := range [][]stream.Message{nil, all[tools : len(all)-1], all[len(all)-1:]} {
+		b.publish(added...)
+		r.waitLive(b.last())
+		require.Equal(t, min(i, 1), strings.Count(r.log.String(), "no room for all gauges"))
+		r.Read(func(set *collectors.Set) {
+			var snapshot expose.Snapshot
+			for done := false; !done; layout.Intern() {
+				done = layout.Copy(&snapshot, set, set.Clock())
+			}
+			layout.Finish(&snapshot)
+			require.Equal(t, metric.Samples(set.Families()), metric.Samples(snapshot.Families()))
+		})
 	}
 }

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"maps"
 	"strconv"
 	"strings"
 	"testing"
@@ -23,6 +24,9 @@ func TestSeedsEqualTheObservationsOfTheLast28Days(t *testing.T) {
 		{Kind: event.FeedbackGiven, Rating: event.Neutral},
 		{Kind: event.CSATSubmitted, Score: 2},
 		{Kind: event.CSATSubmitted, Score: 5},
+		{Kind: event.EvaluationGiven, Evaluator: "tone", HasGrade: true, Grade: 0.7e9},
+		{Kind: event.EvaluationGiven, Evaluator: "tone", HasGrade: true, Grade: 0.65e9},
+		{Kind: event.EvaluationGiven, Evaluator: "tone", Label: "pass"},
 	}, {
 		{Kind: event.MessageUser, Segment: "gold"},
 		{Kind: event.LLMCalled, Provider: "p", Model: "other"},
@@ -60,6 +64,9 @@ func TestSeedsEqualTheObservationsOfTheLast28Days(t *testing.T) {
 		}
 	}
 	require.Equal(t, 2*28.0, want[collectors.BaselineObserved]["bwebcsat"])
+	// These baselines have no counters.
+	maps.Copy(want[collectors.BaselineObservations], map[string]float64{"bwebuser_messages": 2 * 28, "bwebevaluation_scoretone": 2 * 28})
+	maps.Copy(want[collectors.BaselineObserved], map[string]float64{"bwebuser_messages": 0, "bwebevaluation_scoretone": (70 + 65) * 28})
 
 	files := recorder.Unstored(0)
 	counts, sums := map[string]float64{}, map[string]float64{}
@@ -71,7 +78,7 @@ func TestSeedsEqualTheObservationsOfTheLast28Days(t *testing.T) {
 			latest = s.At
 			subject := s.Bot + s.Channel + s.KPI + s.Item + s.Outcome
 			counts[subject] += float64(s.Count)
-			sums[subject] += float64(s.Sum)
+			sums[subject] += float64(int32(s.Sum)) // a part of a score can be negative
 		}
 	}
 	require.Equal(t, want[collectors.BaselineObservations], counts)
