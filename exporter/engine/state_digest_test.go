@@ -137,6 +137,7 @@ func TestResetDiscardsDigests(t *testing.T) {
 		s := r.Status()
 		return s.Position.Epoch == 1 && s.Phase == PhaseLive && s.Position.Seq == 15
 	})
+	r.digests.wg.Wait() // the digester skips a boundary while it is busy
 	require.Empty(t, r.digests.all())
 	b.publish(otherMessages(25)[15:]...)
 	r.waitFor("the new state has a digest", func() bool { return len(r.digests.all()) > 0 })
