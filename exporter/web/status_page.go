@@ -42,6 +42,7 @@ type statusPageData struct {
 	Now     time.Time
 
 	Bots       botTable
+	Incidents  *incidentTable
 	Totals     []*report.Row // numbers of counted, rejected, duplicate and lost events
 	Incomplete []moduleNeeds
 	Dashboards []dashboardLink
@@ -118,6 +119,7 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 		data.suggestCommands(o)
 		if data.Status.ServesKPIs() {
 			data.Rejects = g.engine.Rejects()
+			data.Incidents = newIncidentTable(kpis.Families())
 			var err error
 			if data.Bots, err = newBotTable(kpis.Families(), g.engine.BotProblems(), services, data.Now, o.Windows); err != nil {
 				return err

@@ -31,6 +31,10 @@ func statusPageWithReport(t *testing.T, events []event.Event) string {
 		e.ID, e.Source = fmt.Sprint(i), "/b"
 		list = append(list, stream.Message{Seq: uint64(i + 1), Time: time.Now().Add(-3 * time.Hour).UnixNano(), Data: e.AppendJSON(nil, "")})
 	}
+	return statusPageOf(t, list)
+}
+
+func statusPageOf(t *testing.T, list []stream.Message) string {
 	cfg, log := config.Defaults(), slog.New(slog.DiscardHandler)
 	require.NoError(t, cfg.Set("limits.bots", "100"))
 	e, err := engine.New(cfg, nopStore{}, log)
