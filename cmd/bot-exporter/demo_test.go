@@ -84,7 +84,8 @@ func TestDemoPrintsCommandsThatFindTheBadRelease(t *testing.T) {
 	d.Ready()
 	_, page := d.Get("/")
 	require.Contains(t, page, ">shop<")
-	require.NotContains(t, page, `class="bad"`)
+	incidents := regexp.MustCompile(`(?s)<section id="incidents">.*?</section>`) // the bad release can cause some
+	require.NotContains(t, incidents.ReplaceAllString(page, ""), `class="bad"`)
 	require.Equal(t, 0, p.Stop(os.Interrupt))
 	require.Empty(t, p.Err.String())
 }
