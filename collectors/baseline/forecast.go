@@ -20,7 +20,7 @@ const (
 	// minRhythmSample is the number of observations below which an hour's lead is mostly chance.
 	minRhythmSample = 100 * hoursPerDay
 	// Smaller changes than these are not worth an alert, however certain they are.
-	minRateTolerance, minRatingTolerance, minScoreTolerance = 0.03, 0.3, 0.1
+	minRateTolerance, minRatingTolerance, minScoreTolerance = 0.03, 0.3, 0.08
 	// maxTolerance is a share of the distance to the worst value, so that a total failure is never tolerated.
 	maxTolerance = 0.6
 )

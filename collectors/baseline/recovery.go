@@ -24,7 +24,7 @@ func (in *incident) hasRecovered(latest *evidence) bool {
 		return false
 	}
 
-	usual := r.usualRate()
+	usual := clampRate(r.expected / r.count)
 	seen := clampRate(usual + r.size())
 	ongoing := clampRate(usual + in.remainder(size, r.tolerance/r.count))
 	swing := square(r.tolerance/badDay) / (1 + r.span/swingMinutes)
