@@ -31,11 +31,12 @@ var (
 	ThresholdApplies = subjectGauge("bot_threshold_applies",
 		"0 if crossing a KPI's default threshold is no news, for example because an incident has reported it. Otherwise 1.")
 
-	SilenceOnset = metric.OneOf("onset", AnyOnset, SuddenOnset)
+	SilenceOnset = metric.OneOf("onset", AnyOnset, SuddenOnset, BusyOnset)
 	Silence      = metric.Gauge("bot_silence_seconds", "Time since the latest user message.")
 	SilenceUsual = metric.Gauge("bot_silence_usual_hourly_messages",
 		"Number of user messages that the busiest hour since the latest message usually has at least. The onset 'sudden' "+
-			"counts only the hours that had traffic earlier in the day, unlike a public holiday.", SilenceOnset)
+			"counts only the hours that had traffic earlier in the day, unlike a public holiday. The onset 'busy' also counts only "+
+			"the first 10 minutes.", SilenceOnset)
 
 	alertGauges = []*metric.Def{
 		BaselineDeviation, BaselineLearning, IncidentStart, IncidentObservations, IncidentObserved, IncidentExpected, IncidentExplained,
@@ -49,6 +50,7 @@ const (
 	Down        = "down"
 	AnyOnset    = "any"
 	SuddenOnset = "sudden"
+	BusyOnset   = "busy"
 )
 
 // subjectGauge defines a gauge for each subject of a baseline.

@@ -96,18 +96,18 @@ func (p *profiles) newFamilies() []*baselineFamily {
 		counter(BaselineTolerance, func(t baseline.Totals) float64 { return t.Tolerance }),
 
 		status(BaselineDeviation, &p.series.tests, func(s baseline.Status) float64 { return s.Deviation }),
-		gauge(Silence, &p.series.silences, func(s baselineSeries, now int64) float64 { return s.Idle(now).Truncate(time.Second).Seconds() }),
+		gauge(Silence, &p.series.silences, func(s baselineSeries, now int64) float64 {
+			return s.Silence(now).Length.Truncate(time.Second).Seconds()
+		}),
 		gauge(SilenceUsual, &p.series.onsets, func(s baselineSeries, now int64) float64 {
-			return s.Cached(s.variant, now, func(now int64) float64 {
-				silence := s.Silence(now)
-				return [...]float64{silence.Usual, silence.Interrupted}[s.variant]
-			})
+			silence := s.Silence(now)
+			return [...]float64{silence.Usual, silence.Interrupted, silence.Initial}[s.variant]
 		}),
 		status(IncidentExplained, incidents, func(s baseline.Status) float64 { return s.Explained }),
 		gauge(ThresholdApplies, &p.series.thresholds, func(s baselineSeries, now int64) float64 {
 			return float64(oneIf(s.At(now).ThresholdApplies(now)))
 		}),
-		gauge(RecentRate, &p.series.rates, func(s baselineSeries, now int64) float64 { return s.Cached(0, now, s.Recent) }),
+		gauge(RecentRate, &p.series.rates, baselineSeries.Recent),
 		gauge(BaselineLearning, &p.series.bots, func(s baselineSeries, _ int64) float64 { return float64(oneIf(s.IsLearning())) }),
 
 		status(IncidentObservations, incidents, func(s baseline.Status) float64 { return s.Observations }),

@@ -88,6 +88,7 @@ func trafficStop(window string, length time.Duration, messages float64) incident
 			{messagesOfUsers, messages, 0}, {"bot_silence_seconds", 0, 3600},
 			steady(`bot_silence_usual_hourly_messages{onset="any"}`, messages/historyHours),
 			steady(`bot_silence_usual_hourly_messages{onset="sudden"}`, messages/historyHours),
+			steady(`bot_silence_usual_hourly_messages{onset="busy"}`, messages/historyHours),
 		}}
 }
 

@@ -153,6 +153,11 @@ func alertCases() map[string]alertCase {
 		"traffic stops after growth":                  trafficOutage(17, phase{between(0, on(15, 0)), func(c *chats) { c.perHour = 1 }}),
 		"traffic stops a week after a slow launch":    trafficOutage(7, phase{between(0, on(1, 0)), func(c *chats) { c.perHour = 3 }}),
 		"traffic stops at the same time as last week": trafficOutage(8, phase{between(on(1, 13), on(1, 15)), noChats}),
+		"traffic stops at night, before a busy day": {
+			alerts: trafficStopped, usual: chats{perHour: 700}, from: on(8, 0), until: on(8, 14),
+			phases: []phase{{outsideHours(6, 24), func(c *chats) { c.perHour = 100 }}, {since(on(8, 2)), noChats}},
+			want:   []wantedAlert{{trafficPage, on(8, 2), on(8, 3), 0}},
+		},
 		"a bot has a break from 12:30 to 13:30": {
 			alerts: trafficStopped, usual: chats{perHour: 200}, from: on(1, 0), until: on(4, 0),
 			phases: []phase{{func(m moment) bool { return between(on(m.day(), 12.5), on(m.day(), 13.5))(m) }, noChats}},

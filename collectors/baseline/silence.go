@@ -1,7 +1,6 @@
 package baseline
 
 import (
-	"math"
 	"time"
 )
 
@@ -16,24 +15,42 @@ type Silence struct {
 	// Interrupted is like Usual, but only for the hours that follow a matching level of activity. It tells an outage from a
 	// public holiday, which is quiet from the start.
 	Interrupted float64
+	// Initial is like Interrupted, but only for the first minutes of the silence.
+	Initial float64
 }
 
 // Silence returns the subject's silence at a time in Unix nanoseconds. Its usual numbers never fall while it lasts, so an
 // alert on them does not resolve at night.
 func (s *Subject) Silence(now int64) Silence {
-	silence := Silence{Length: max(time.Duration(now-s.last), 0)}
-	if silence.Length > maxIdle*time.Minute {
-		return silence
+	length := max(time.Duration(now-s.last), 0)
+	if length > maxIdle*time.Minute {
+		return Silence{Length: length}
 	}
 	from := float64(s.last) / float64(time.Hour)
-	until := from + silence.Length.Hours()
-	for hour := math.Floor(from); hour <= until; hour++ {
-		silent := partOfHour{hour: int64(hour), from: max(from-hour, 0), until: min(until-hour, 1)}
-		usual, interrupted := s.profile.usualCount(silent, int64(from))
-		silence.Usual = max(silence.Usual, usual)
-		silence.Interrupted = max(silence.Interrupted, interrupted)
+	until := from + length.Hours()
+	if s.silentUntil == 0 || s.silentUntil > int64(until) {
+		s.silence = Silence{}
+		s.silentUntil = int64(from)
 	}
+	for ; s.silentUntil < int64(until); s.silentUntil++ {
+		s.silence.extend(s.profile, s.silentUntil, from, until)
+	}
+	silence := s.silence
+	silence.Length = length
+	silence.extend(s.profile, int64(until), from, until)
 	return silence
+}
+
+// extend adds an hour to a silence that lasts from one time until another. All times are in hours.
+func (s *Silence) extend(p *Profile, hour int64, from, until float64) {
+	const firstMinutes = 10.0
+	start := float64(hour)
+	usual, interrupted := p.usualCount(partOfHour{hour, max(from-start, 0), min(until-start, 1)}, int64(from))
+	s.Usual = max(s.Usual, usual)
+	s.Interrupted = max(s.Interrupted, interrupted)
+	if start <= from+firstMinutes/minutesPerHour {
+		s.Initial = s.Interrupted
+	}
 }
 
 // partOfHour is the part of an hour between two fractions of it.

@@ -54,15 +54,18 @@ type Subject struct {
 	spec         *Spec
 	bot, channel string
 	profile      *Profile
-	frozen       bool    // a snapshot refers to the profile, so it must be copied before it changes
-	memos        [2]memo // see Subject.Cached
+	frozen       bool // a snapshot refers to the profile, so it must be copied before it changes
+	cache
 	state
 }
 
-// memo is a value that was calculated in an hour, which is counted from 1 at the Unix epoch.
-type memo struct {
-	hour  int64
-	value float64
+// cache holds the results that read up to a week of the profile, until the profile changes.
+type cache struct {
+	recent    float64
+	hasRecent bool
+
+	silence     Silence // covers the hours that have ended
+	silentUntil int64   // the first hour that it does not cover
 }
 
 // state holds what a subject remembers besides its profile.
@@ -102,7 +105,7 @@ func (s *Subject) Learn(at int64, count, sum uint32) {
 // edit returns the profile for writing.
 func (s *Subject) edit() *Profile {
 	s.monitor.preview = nil
-	s.memos = [2]memo{}
+	s.cache = cache{}
 	if s.frozen {
 		s.profile = s.profile.clone()
 		s.frozen = false
@@ -208,21 +211,6 @@ func (s *Subject) status(test int) Status {
 		status.Expected /= percent
 	}
 	return status
-}
-
-// Idle returns the time since the latest observation.
-func (s *Subject) Idle(now int64) time.Duration { return max(time.Duration(now-s.last), 0) }
-
-// Cached returns calculate(now), and reuses the result until the next observation or hour. It suits [Subject.Recent] and the
-// usual numbers of a [Silence], which each read up to a week of the profile. A subject has the slots 0 and 1.
-func (s *Subject) Cached(slot int, now int64, calculate func(now int64) float64) float64 {
-	hour := now/int64(time.Hour) + 1
-	m := &s.memos[slot]
-	expiresSoon := hour-minuteOf(s.last)/minutesPerHour == maxIdle/minutesPerHour+1 // those results change within this hour
-	if m.hour != hour || expiresSoon {
-		*m = memo{hour, calculate(now)}
-	}
-	return m.value
 }
 
 // IsLearning reports whether the subject has too few observations to have a usual value.

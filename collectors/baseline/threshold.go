@@ -57,14 +57,20 @@ func TooFewRatings(p *Profile, t *Threshold) bool {
 
 // Recent returns the average of the KPI since it last changed clearly, over at most a week. It is 0 after a week without
 // observations. A quiet night does not change it, so a rule can use it to decide whether its alert has to continue.
-//
-// The average covers the longest period that agrees with every shorter period within a margin of error.
 func (s *Subject) Recent(now int64) float64 {
-	const standardErrors = 3.5
 	if minuteOf(now)-minuteOf(s.last) > maxIdle {
 		return 0
 	}
-	p := s.profile
+	if !s.hasRecent {
+		s.recent = s.profile.currentLevel()
+		s.hasRecent = true
+	}
+	return s.recent
+}
+
+// currentLevel returns the average of the longest period that agrees with every shorter period within a margin of error.
+func (p *Profile) currentLevel() float64 {
+	const standardErrors = 3.5
 	var period, agreed sample
 	low, high := 0.0, 1.0
 	for hours := int64(1); hours <= hoursPerWeek; hours++ {

@@ -124,6 +124,7 @@ func (s *monitored) scrape(now int64) {
 		add(gauge{def: collectors.Silence}, silence.Length.Truncate(time.Second).Seconds())
 		add(gauge{collectors.SilenceUsual, "onset", collectors.AnyOnset}, silence.Usual)
 		add(gauge{collectors.SilenceUsual, "onset", collectors.SuddenOnset}, silence.Interrupted)
+		add(gauge{collectors.SilenceUsual, "onset", collectors.BusyOnset}, silence.Initial)
 	}
 }
 

@@ -140,7 +140,7 @@ var conditions = []condition{
 	{"BotCSATResponseCollapsed", "1h", "offered 5, voted 1.5", "bot_csat_offered_total=offered; bot_csat_score_count=voted", func(p *randomHistory) bool {
 		return p.increase("24h", "voted")/p.increase("24h", "offered") < 0.5*p.weekBefore("24h", "voted")/p.weekBefore("24h", "offered") && p.increase("24h", "offered") >= 100 && p.weekBefore("24h", "offered") >= 100
 	}},
-	trafficStopped("8m", "2m", "sudden", 500),
+	trafficStopped("8m", "2m", "busy", 500),
 	trafficStopped("50m", "10m", "sudden", 50),
 	trafficStopped("3h", "30m", "any", 15),
 	{"BotTrafficStopped 3d", "8h", "written 3, silence 300000", messages, func(p *randomHistory) bool {

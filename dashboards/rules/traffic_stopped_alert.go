@@ -47,7 +47,8 @@ func (s NoTraffic) validate() error {
 // has the next lower severity.
 func (sel selection) trafficStopped(s NoTraffic) {
 	t := trafficAlert{sel, s, collectors.UserMessageCount.Numerator}
-	t.addHourly(s.BusyWindow, s.BusyAbove, collectors.SuddenOnset)
+	// A silence that began in a quiet hour is left to the next rule, or it would page again when the bot is usually busy.
+	t.addHourly(s.BusyWindow, s.BusyAbove, collectors.BusyOnset)
 	t.addHourly(s.Window, s.Above, collectors.SuddenOnset)
 	t.s.Severity = lowerSeverity(s.Severity)
 	t.addHourly(s.SmallWindow, s.SmallAbove, collectors.AnyOnset)
@@ -70,7 +71,7 @@ func (t trafficAlert) silence() promql.Expr {
 func (t trafficAlert) addHourly(w Duration, above float64, onset string) {
 	usual := t.sel.scope.Of(collectors.SilenceUsual).Is(collectors.SilenceOnset, onset).Now().Sum(t.sel.perBot()...)
 	threshold := "At this time yesterday or last week, the bot must have received more than " + formatNumber(above) + " messages per hour"
-	if onset == collectors.SuddenOnset {
+	if onset != collectors.AnyOnset {
 		threshold += ". It must also have had traffic earlier in the day"
 	}
 	t.add(w, usual.Where(">", above), `it usually gets at least {{ $value | printf "%.0f" }} per hour at such a time`, threshold)
@@ -97,7 +98,7 @@ func (t trafficAlert) add(w Duration, expected promql.Expr, usual, threshold str
 	t.sel.addAlert(Alert{
 		Window: w.String(), Module: "traffic", Settings: t.s, period: w, Expr: t.unlessMuted(stopped, w),
 		Summary:     botChannelPrefix + "no user messages for " + w.amount() + " or more, although " + usual + ".",
-		Description: "Either users cannot reach " + botChannelText + ", or its events are not reaching the exporter.",
+		Description: "Either users cannot reach the bot, or its events are not reaching the exporter.",
 		Meaning:     "The bot receives no user messages at a time when it usually receives some.",
 		Threshold: fmt.Sprintf("there were no user messages for %s at a time that usually has some, and keeps firing until they return. "+
 			"It gives up after about a week. %s", w, threshold),

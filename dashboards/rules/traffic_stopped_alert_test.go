@@ -62,7 +62,7 @@ func TestTrafficStoppedNotifiesOncePerOutage(t *testing.T) {
 }
 
 func TestTrafficStoppedNeedsAnExporterThatIsUpToDate(t *testing.T) {
-	const silent = `bot_silence_seconds 600x60; bot_silence_usual_hourly_messages{onset="sudden"} 1000x60; ` + userMessages
+	const silent = `bot_silence_seconds 600x60; bot_silence_usual_hourly_messages{onset="busy"} 1000x60; ` + userMessages
 	for name, c := range map[string]struct{ series, want string }{
 		"an outage":            {silent + "9x60", "critical"},
 		"after a gap":          {silent + "9x15 _x9 9x35; bot_exporter_ready 1x15 _x9 1x35", "critical"},

@@ -43,6 +43,7 @@ func (e *exporter) addChannel(channel labels.Labels, a *activity) {
 		onset := func(value string) labels.Labels { return labels.NewBuilder(channel).Set("onset", value).Labels() }
 		e.add(collectors.SilenceUsual, onset(collectors.AnyOnset), func(now int64) float64 { return followed.Silence(now).Usual })
 		e.add(collectors.SilenceUsual, onset(collectors.SuddenOnset), func(now int64) float64 { return followed.Silence(now).Interrupted })
+		e.add(collectors.SilenceUsual, onset(collectors.BusyOnset), func(now int64) float64 { return followed.Silence(now).Initial })
 	}
 }
 
