@@ -277,17 +277,17 @@ func (b browser) requireProblemVisible(t *testing.T, address string, longest tim
 			lines = append(lines, b.lines(t, p, selected, length)...)
 		}
 	}
-	require.True(t, i.shownBy(lines), "the first screen of %s does not show the incident; the alert's chart has the lines %v", address, lines)
+	require.True(t, i.shownBy(lines, strings.Contains(address, "var-smoothing=")), "the first screen of %s does not show the incident; the alert's chart has the lines %v", address, lines)
 }
 
 // shownBy reports whether the incident's line ends beyond its reference.
-func (i incident) shownBy(lines []line) bool {
+func (i incident) shownBy(lines []line, setsWindow bool) bool {
 	margin := 1.0
 	if i.reference == ownStart || strings.HasPrefix(i.reference, usualLine) || strings.Contains(i.reference, lastWeekLine) {
 		margin = 1.1 // two measured values always differ a little
 	}
-	if i.detected != "" && i.length < time.Hour {
-		margin = 1.005 // the link of a learned alert keeps the dashboard's window of several hours
+	if !setsWindow && i.detected != "" && i.length < time.Hour {
+		margin = 1.005 // the overview's link to a learned alert keeps the dashboard's window of several hours
 	}
 	beyond := func(value, reference float64) bool {
 		if i.below {

@@ -41,7 +41,9 @@ type seriesRow struct{ Name, Windows, Subject string }
 func alertReference(t *testing.T) string {
 	t.Helper()
 	cfg := Defaults().withExampleBudget()
-	records, alerts, err := Rules(cfg)
+	records, _, err := Rules(cfg)
+	require.NoError(t, err)
+	alerts, err := documentedRules(cfg)
 	require.NoError(t, err)
 	series, initial := seriesRows(t, records)
 	page, err := template.ParseFiles("testdata/alerts.tmpl")

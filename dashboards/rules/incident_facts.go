@@ -42,14 +42,18 @@ func (i incidentAlert) facts(b *builder) string {
 }
 
 // linkStart returns a template for the start of the dashboard link's time range, which is shortly before the incident began.
+// Its trailing window is the incident's age, because a longer window would flatten a new incident.
 func (i incidentAlert) linkStart(b *builder, otherwise Duration) string {
 	labels := slices.DeleteFunc(b.perBot(i.baseline.Per...), isCluster) // a dashboard shows all clusters together
 	matchers, arguments := subjectMatchers(labels, i.matchers()...)
 	scope := printfScope(b.scope)
 	scope.BotChannel = []string{matchers}
-	start := incidentStart(scope).Sub(promql.Number(IncidentRange.seconds()))
-	query := "printf `" + mustPromQL(start) + "` " + arguments + " | query"
-	return "{{ with " + query + " }}" + wholeResultTemplate + "000{{ else }}now-" + otherwise.String() + "{{ end }}"
+	start := "printf `" + mustPromQL(incidentStart(scope)) + "` " + arguments
+	// Templates cannot calculate, so the result holds one number in a label and the other in its value.
+	both := fmt.Sprintf(`count_values("from", %%[1]s - %v) * scalar(clamp((time() - %%[1]s) / 60, %d, %d))`,
+		IncidentRange.seconds(), minChartWindow/minute, day/minute)
+	return "{{ with " + start + " | printf `" + both + "` | query }}" + `{{ first . | label "from" }}000` +
+		windowParameter + wholeResultTemplate + "m{{ else }}now-" + otherwise.String() + "{{ end }}"
 }
 
 func incidentStart(scope promql.Scope) promql.Expr {

@@ -21,7 +21,7 @@ func TestSummaryAndLinkStateTheFactsOfTheIncident(t *testing.T) {
 		up, down = `kpi="handover",direction="up"`, `kpi="handover",direction="down"`
 		tool     = `kpi="tool_errors",tool="50%"`
 		since    = " since Jan 1 04:00 UTC, where "
-		link     = "&from=3600000&to=now"
+		link     = "&from=3600000&var-smoothing=15m&to=now"
 	)
 	rise := incidentGauges(up, 14400, 120, 41, 15.2)
 	another := incidentGauges(up+`,instance="b"`, 15000, 100, 30, 12)

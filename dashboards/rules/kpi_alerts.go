@@ -259,8 +259,8 @@ func (sel selection) noAnswers(s NoAnswers) {
 		sel.addAlert(Alert{
 			Window: w.String(), Module: "chats", Settings: s, Expr: e, period: w,
 			Summary: botChannelPrefix + "no responses for " + w.amount() + ", although users sent {{ $value | printf \"%.0f\" }} messages.",
-			Description: fmt.Sprintf("In the last %s, users started new chats with %s, but the bot did not respond to any message. "+
-				"The threshold is %s user messages.", w.words(), botChannelText, formatNumber(minCount)),
+			Description: fmt.Sprintf("In the last %s, users started new chats, but the bot did not respond to any message. "+
+				"The threshold is %s user messages.", w.words(), formatNumber(minCount)),
 			Meaning: "Users send messages, but the bot does not respond to any of them.",
 			Threshold: fmt.Sprintf("the bot has not responded for %s. In that period, users must have sent at least %s messages and "+
 				"started %s or more chats, and human agents must have answered at most half of the questions. "+

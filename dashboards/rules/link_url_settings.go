@@ -120,4 +120,4 @@ func timeTemplate(offset Duration) string {
 }
 
 // wholeResultTemplate expands to the first result of a query, as a whole number.
-const wholeResultTemplate = `{{ . | first | value | printf "%.0f" }}`
+const wholeResultTemplate = `{{ first . | value | printf "%.0f" }}`

@@ -167,7 +167,7 @@ func (a *Alert) annotations(cfg Config, labels string, text func(string) string)
 		if i == 0 {
 			sep = "?"
 		}
-		link += sep + "var-" + l.Name + "={{ " + labels + "." + l.Name + " | urlquery }}"
+		link += sep + "var-" + l.Name + "={{ urlquery " + labels + "." + l.Name + " }}"
 	}
 	return map[string]string{
 		"summary":       text(a.Summary),

@@ -23,7 +23,7 @@ func (a *Alert) whyCommand() string {
 	if !slices.Contains(whyAlerts, a.Name) {
 		return ""
 	}
-	text := " To see what the affected chats share, run: bot-exporter why " + a.Name
+	text := " To find the cause, run: bot-exporter why " + a.Name
 	filters := perBot
 	if len(a.Dashboard) > len(perBot) {
 		filters = a.Dashboard
