@@ -33,7 +33,7 @@ groups:
           module: exporter
           severity: critical
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: Every exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterNotReady.md
           summary: 'No exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} has been ready for 10 minutes: KPIs are missing or not updating.'
@@ -63,7 +63,7 @@ groups:
           severity: warning
           state: low_storage
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space and restart the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the embedded NATS server has used {{ $value | printf "%.2g" | humanizePercentage }} of its storage, and rejects new events when it is full.'
@@ -83,7 +83,7 @@ groups:
           module: exporter
           severity: critical
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: The events of job {{ $labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionMissing.md
           summary: 'Job {{ $labels.job }}: no exporter is ready for {{ $value }} of its partitions, so KPIs are too low.'
@@ -103,7 +103,7 @@ groups:
           module: exporter
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: The exporters of job {{ $labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionsMixed.md
           summary: 'Job {{ $labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.'
@@ -114,7 +114,7 @@ groups:
           module: exporter
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: Each event is still counted once, but a user or chat with events in two partitions is counted twice. Either the subject mappings of the NATS servers do not match --partition, or an event's subject contains the wrong bot or channel.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMisplaced.md
           summary: 'Job {{ $labels.job }}: events arrived in the wrong partition (about {{ $value | printf "%.0f" }} in the last hour), so users may be counted twice.'
@@ -129,7 +129,7 @@ groups:
           module: exporter
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: Job {{ $labels.job }} has {{ $value }} targets that appear to count the same stream. To count each event once, add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedTwice.md
           summary: 'Job {{ $labels.job }}: dashboards and alerts are adding up {{ $value }} replicas, so KPIs are too high.'
@@ -142,7 +142,7 @@ groups:
           module: exporter
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: In the last day, exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedAnew.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} lost its saved counters and recounted the stream: totals that span the restart may be far too high.'
@@ -154,7 +154,7 @@ groups:
           module: exporter
           severity: critical
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: The stream differs from the checkpoint (the saved counters and stream position) in the field "{{ $labels.field }}". The exporter serves no KPIs until you resolve the mismatch as described in the runbook.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamIdentityBroken.md
           summary: 'Job {{ $labels.job }}: the NATS stream does not match the exporter''s checkpoint, so the exporter has stopped counting events.'
@@ -165,7 +165,7 @@ groups:
           module: exporter
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: The usual cause is a power failure. The number includes only messages that the exporter had already counted, and they remain in the KPIs. An unknown number of unread messages may also be lost, and their events will never be counted.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerLostMessages.md
           summary: 'Job {{ $labels.job }}: the NATS server lost its newest messages (about {{ $value | printf "%.0f" }} in the last hour), so KPIs may be too low.'
@@ -179,7 +179,7 @@ groups:
           module: exporter
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: The exporter has not yet processed all messages in the stream. The threshold is a backlog of 10000 messages, or any backlog if the exporter has made no progress for 15 minutes.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterLagging.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is behind the NATS stream (message backlog {{ $value | humanize }}): KPIs are out of date.'
@@ -191,7 +191,7 @@ groups:
           module: exporter
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: The exporter is not saving its counters to disk. After a crash, it would have to reprocess all messages since the last checkpoint. That works only if the stream still contains those messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCheckpointStale.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the last checkpoint is {{ $value | humanizeDuration }} old (threshold 5 minutes).'
@@ -209,7 +209,7 @@ groups:
           module: exporter
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: Replicas of job {{ $labels.job }} had different states after processing stream message {{ $value }}. Their states should be identical, because they use the same stream, configuration and pseudonymization key.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReplicasDiverged.md
           summary: 'Job {{ $labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.'
@@ -221,7 +221,7 @@ groups:
           module: exporter
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: The exporter could not read or apply its configuration file, and is still using the previous configuration. Fix the file before the exporter restarts.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotConfigReloadFailed.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} failed to reload its configuration file: the next restart may fail.'
@@ -233,7 +233,7 @@ groups:
           module: exporter
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: One of the two clocks is wrong. The exporter uses the NATS server's timestamps to place events in time, so event times may be wrong.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: its clock and the NATS server''s clock differ by {{ $value | humanizeDuration }} (threshold 1 minute).'
@@ -245,7 +245,7 @@ groups:
           severity: warning
           state: stalled
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: NATS stored messages with future timestamps before its clock was corrected. Until real time reaches {{ $value | humanizeTimestamp }}, the exporter does not close chats, start a new day, or remove users from rolling windows. Message totals still update.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: no chats will close until {{ $value | humanizeTimestamp }}, because the NATS server''s clock was ahead.'
@@ -257,7 +257,7 @@ groups:
           module: exporter
           severity: critical
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: The exporter looks healthy, but there is a problem with the "{{ $labels.setting }}" setting of its NATS stream. The runbook explains how to check this setting.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamUnread.md
           summary: 'Job {{ $labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low or not updating.'
@@ -269,7 +269,7 @@ groups:
           module: exporter
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other label values together as __other__.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the KPI metrics use {{ $value | printf "%.2g" | humanizePercentage }} of the series limit (threshold 90%).'
@@ -282,7 +282,7 @@ groups:
           severity: warning
           state: no_classic_histograms
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from=now-3h&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           description: 'Prometheus probably scrapes only native histograms. Add always_scrape_classic_histograms: true to the scrape job. In Prometheus 2, the setting is scrape_classic_histograms.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
           summary: 'Job {{ $labels.job }}: Prometheus stores no classic histograms, so BotSilent and other alerts cannot fire.'
