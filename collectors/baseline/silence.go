@@ -9,17 +9,17 @@ const hoursPerWeek = daysPerWeek * hoursPerDay
 // Silence describes the time since a subject's latest observation.
 type Silence struct {
 	Length time.Duration
-	// Usual is the highest number of observations that any hour of the silence usually has at least. It is 0 once the
-	// silence has lasted a week.
+	// Usual is the number of observations that the current hour usually has at least, or the highest such number since the
+	// silence was three hours long. It is 0 once the silence has lasted a week.
 	Usual float64
-	// Interrupted is like Usual, but only for the hours that follow a matching level of activity. It tells an outage from a
+	// Interrupted is the highest such number among all hours that follow a matching level of activity. It tells an outage from a
 	// public holiday, which is quiet from the start.
 	Interrupted float64
 	// Initial is like Interrupted, but only for the first minutes of the silence.
 	Initial float64
 }
 
-// Silence returns the subject's silence at a time in Unix nanoseconds. Its usual numbers never fall while it lasts, so an
+// Silence returns the subject's silence at a time in Unix nanoseconds. Its usual numbers outlast their hour, so an
 // alert on them does not resolve at night.
 func (s *Subject) Silence(now int64) Silence {
 	length := max(time.Duration(now-s.last), 0)
@@ -43,9 +43,12 @@ func (s *Subject) Silence(now int64) Silence {
 
 // extend adds an hour to a silence that lasts from one time until another. All times are in hours.
 func (s *Silence) extend(p *Profile, hour int64, from, until float64) {
-	const firstMinutes = 10.0
+	const firstMinutes, firstHours = 10.0, 3
 	start := float64(hour)
 	usual, interrupted := p.usualCount(partOfHour{hour, max(from-start, 0), min(until-start, 1)}, int64(from))
+	if start <= from+firstHours { // a small bot can fall silent early in the evening by chance
+		s.Usual = 0
+	}
 	s.Usual = max(s.Usual, usual)
 	s.Interrupted = max(s.Interrupted, interrupted)
 	if start <= from+firstMinutes/minutesPerHour {
