@@ -63,7 +63,7 @@ func (r *baselineRun) incidents(after time.Duration) (alerting, explained []stri
 
 func TestIncidentShowsWithItsFactsAndCauseAlthoughNoMessageFollows(t *testing.T) {
 	r := newTrainedRun(Defaults())
-	r.wait(time.Minute)
+	r.wait(15 * time.Minute)
 	r.chat(100, 0, llmDownChat...)
 	require.Empty(t, r.gauge(IncidentStart, 0), "the minute has not ended")
 
