@@ -27,7 +27,7 @@ var (
 	BaselineLearning = subjectGauge("bot_baseline_learning",
 		"1 if a KPI has too few observations to have a usual value, and otherwise 0. Tools, segments and evaluators have no series.")
 	RecentRate = subjectGauge("bot_recent_rate",
-		"A rate since it last changed clearly, over at most a week. A period without observations does not change it.")
+		"A KPI's rate since its last significant change, over at most a week. A period without observations does not change it.")
 	ThresholdApplies = subjectGauge("bot_threshold_applies",
 		"0 if crossing a KPI's default threshold is no news, for example because an incident has reported it. Otherwise 1.")
 

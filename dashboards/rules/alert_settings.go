@@ -109,7 +109,7 @@ type LastWeek struct {
 type ShareDrop struct {
 	Common   `yaml:",inline"`
 	Window   Duration `yaml:"window" doc:"Time window to evaluate."`
-	Factor   float64  `yaml:"factor" most:"1" lenient:"true" doc:"Threshold, as a fraction of yesterday's and last week's rates."`
+	Factor   float64  `yaml:"factor" most:"1" lenient:"true" doc:"Threshold, as a fraction of yesterday's and last week's rates. Applies only if you set a value here."`
 	MinCount float64  `yaml:"min_count" doc:"Minimum number of chats with a handover request, both yesterday and expected today."`
 	Chosen   bool     `yaml:"-" names:"factor"`
 }

@@ -24,7 +24,7 @@ func (sel selection) csatLow(s Score) {
 	isTarget := s.Chosen || s.Below != collectors.CSATBaseline.Threshold.Value || s.Severity == critical
 	if !isTarget && !s.Standalone {
 		otherwise = sel.unlessExempt(otherwise, collectors.CSATBaseline)
-		comment += "\nThe threshold does not apply for a week after BotCSATDropped, or to a new bot that may be below it by chance."
+		comment += "\nThe threshold does not apply during an incident and for a week after it, or to a new bot that may be below it by chance."
 	}
 	sel.addAlert(Alert{
 		Expr: average.Compare("<", whileFiring.Or(otherwise)), period: s.Window, comment: comment,

@@ -161,6 +161,20 @@ func TestFixedThresholdFiresOnceWhileTheRateHoversAroundIt(t *testing.T) {
 	assert.InDelta(t, 16+2, hoursAfterOnset(alerts[0].Until), 2)
 }
 
+func TestDefaultThresholdSkipsAHighBotWhileItsExporterIsDown(t *testing.T) {
+	var h history
+	const bot = `job="j",bot="b",channel="web"`
+	for name, values := range map[string]string{
+		`bot_handover_chats_total{` + bot + `}`:             "0+45x120 stale _x59 8145+45x60",
+		`bot_chats_started_total{` + bot + `}`:              "0+100x120 stale _x59 18100+100x60",
+		`bot_threshold_applies{` + bot + `,kpi="handover"}`: "0x120 stale _x59 0x60",
+	} {
+		h.Load(t, time.Minute, name+" "+values)
+	}
+	assert.Empty(t, h.evaluate(t, rulesNamed(t, handoverAlert, "{}"), time.Hour, 4*time.Hour, time.Minute))
+	assert.NotEmpty(t, h.evaluate(t, rulesNamed(t, handoverAlert, forAllBots(handoverAlert, "above: 0.3")), time.Hour, 4*time.Hour, time.Minute))
+}
+
 func TestEveryAlertingRuleHasACommentWithItsCondition(t *testing.T) {
 	files, err := filesWithBudget()
 	require.NoError(t, err)

@@ -63,20 +63,24 @@ func (r thresholdRule) add() {
 		windows = append(windows, w.String())
 	}
 	shortest := slices.Min(r.rate.Windows)
-	continues, end := r.continues()
 	a := Alert{
 		Suffix: fixed, Labels: map[string]string{alertBaseline.Name: fixed}, Module: r.alert.module(r.selection),
-		Expr:        r.starts().Or(continues),
+		Expr:        r.starts(),
 		Summary:     r.incident.prefix + "the " + r.alert.rate + " is {{ $value | humanizePercentage }} (threshold {above:percent}).",
 		Description: r.alert.meaning, Meaning: r.alert.meaning, Cause: r.alert.cause.annotation(r.builder, shortest),
-		Threshold: fmt.Sprintf("the %s among at least {min_count} %s in the last %s is above {above:percent}, and keeps firing until %s",
-			r.alert.rate, r.alert.wholes, strings.Join(windows, " or "), end),
-		comment: "A quiet night leaves the recent rate unchanged.",
+		Threshold: fmt.Sprintf("the %s among at least {min_count} %s in the last %s is above {above:percent}",
+			r.alert.rate, r.alert.wholes, strings.Join(windows, " or ")),
 		// The link cannot tell which window fired, so it must show both a sudden and a slow rise.
 		period: max(shortest, slices.Max(r.rate.Windows)/2), shortest: shortest,
 	}
 	if !r.isTarget() {
-		a.comment = "The threshold does not apply to an incident that the rule above reports" + r.alert.exempt + ".\n" + a.comment
+		a.comment = "The threshold does not apply to an incident that the exporter has found" + r.alert.exempt + "."
+	}
+	// If the rate has become usual, hysteresis would keep the alert firing forever.
+	if r.isTarget() || !r.alert.oftenHigh {
+		continues, end := r.continues()
+		a.Expr = a.Expr.Or(continues)
+		a.Threshold += ", and keeps firing until " + end
 	}
 	r.addAlert(a)
 }
@@ -103,9 +107,11 @@ func (r thresholdRule) starts() promql.Expr {
 	return r.unlessExempt(promql.Union(list...), r.alert.baseline)
 }
 
-// unlessExempt removes the subjects to which the exporter does not apply the default threshold.
+// unlessExempt removes the subjects to which the exporter does not apply the default threshold. The exemption outlasts
+// an outage of the exporter, as the counters in the rule's window do.
 func (sel selection) unlessExempt(e promql.Expr, b *collectors.Baseline) promql.Expr {
-	applies := sel.scope.Of(collectors.ThresholdApplies).Is(collectors.BaselineKPI, b.Name).Each()
+	w := min(Duration(b.Threshold.Window), day)
+	applies := sel.scope.Of(collectors.ThresholdApplies).Is(collectors.BaselineKPI, b.Name).EachOver("last_over_time", w.window())
 	return e.Unless(applies.Where("==", 0), sel.perBot(b.Per...)...)
 }
 
@@ -116,7 +122,7 @@ func (r thresholdRule) continues() (e promql.Expr, text string) {
 	firing := r.firing(r.spec.key).Is(alertBaseline, fixed)
 	recent := r.scope.Of(collectors.RecentRate).Is(collectors.BaselineKPI, r.alert.baseline.Name).Each().Max(r.subject()...)
 	e = recent.Where(">", recovered).And(wasFiring(firing), r.subject()...)
-	text = "it is below " + formatPercent(recovered)
+	text = "its recent value is below " + formatPercent(recovered)
 	if !r.isTarget() {
 		return e, text
 	}
@@ -127,5 +133,5 @@ func (r thresholdRule) continues() (e promql.Expr, text string) {
 		w = 3 * hour
 	}
 	below := r.alert.measured(r.selection, w, r.rate.MinCount).Where("<=", r.rate.Above)
-	return e.Unless(below.And(wasFiring(firing.Ago(w.window())), r.subject()...)), text + " or averages below the threshold for " + w.String()
+	return e.Unless(below.And(wasFiring(firing.Ago(w.window())), r.subject()...)), text + " or it averages below the threshold for " + w.String()
 }

@@ -88,6 +88,7 @@ type shareAlert struct {
 	baseline    *collectors.Baseline
 	affected    string // completes the sentence "41 of 120", such as "LLM calls failed"
 	exempt      string // names further subjects to which the default threshold does not apply
+	oftenHigh   bool   // the default threshold does not apply to bots that are usually above it
 	manyPerChat bool   // the baseline caps the influence of each chat
 
 	per        []metric.Label   // additional grouping labels

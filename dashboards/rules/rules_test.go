@@ -133,7 +133,7 @@ func TestReleasedRecordingRulesAreKept(t *testing.T) {
 func TestDefaultRuleFilesAreSmall(t *testing.T) {
 	const grafanaCloudGroups = 35
 	// These rules cannot be shorter without losing a result. Lists of labels take more than a third of their text.
-	longer := map[string]int{"BotHandoverRateHigh": 725, "BotModelErrorsHigh": 734, "BotModelCostHigh": 749}
+	longer := map[string]int{"BotModelErrorsHigh": 754, "BotModelCostHigh": 749}
 	files, err := defaultFiles()
 	require.NoError(t, err)
 	var size, groups, records int

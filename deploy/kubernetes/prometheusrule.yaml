@@ -11,7 +11,7 @@ spec:
       interval: 1m
       rules:
         # Fires if the chat handover rate is higher than usual, unless LLM errors explain it.
-        # The gauge reaches 1 once chance and a bad day cannot explain that, and holds until a recovery.
+        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
         - alert: BotHandoverRateHigh
           expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="up"}) >= 1
           keep_firing_for: 10m
@@ -24,9 +24,8 @@ spec:
             description: 'Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} chats had a handover since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the chat handover rate is higher than usual{{ end }}.'
-        # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, and keeps firing until it is below 25.5%.
-        # The threshold does not apply to an incident that the rule above reports, or to a bot that is new or usually near it.
-        # A quiet night leaves the recent rate unchanged.
+        # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%.
+        # The threshold does not apply to an incident that the exporter has found, or to a bot that is new or reaches 24% on ordinary days.
         - alert: BotHandoverRateHigh
           expr: |-
             (
@@ -35,9 +34,7 @@ spec:
               or sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1d]))
               / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50) > 0.3
             )
-            unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="handover"} == 0
-            or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="handover"}) > 0.255
-            and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}[1h])
+            unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="handover"}[1d]) == 0
           for: 10m
           keep_firing_for: 10m
           labels:
@@ -193,7 +190,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 response time was {{ $value | humanizeDuration }} in the last 10 minutes (threshold 10 seconds).'
         # Fires if the fallback rate is higher than usual, unless LLM errors explain it.
-        # The gauge reaches 1 once chance and a bad day cannot explain that, and holds until a recovery.
+        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
         - alert: BotFallbackRateHigh
           expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="fallback"}) >= 1
           keep_firing_for: 10m
@@ -206,14 +203,13 @@ spec:
             description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotFallbackRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} bot messages were fallbacks since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the fallback rate is higher than usual{{ end }}.'
-        # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, and keeps firing until it is below 17%.
-        # The threshold does not apply to an incident that the rule above reports, or if very few chats raise the rate.
-        # A quiet night leaves the recent rate unchanged.
+        # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, and keeps firing until its recent value is below 17%.
+        # The threshold does not apply to an incident that the exporter has found, or if very few chats raise the rate.
         - alert: BotFallbackRateHigh
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (increase(bot_fallbacks_total[1h]))
             / (sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100) > 0.2
-            unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="fallback"} == 0
+            unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="fallback"}[1h]) == 0
             or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="fallback"}) > 0.17
             and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}[1h])
           for: 10m
@@ -228,7 +224,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 20%).'
         # Fires if the abandonment rate is higher than usual, unless LLM errors explain it.
-        # The gauge reaches 1 once chance and a bad day cannot explain that, and holds until a recovery.
+        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
         - alert: BotChatsAbandoned
           expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="abandonment"}) >= 1
           keep_firing_for: 10m
@@ -241,14 +237,13 @@ spec:
             description: 'A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotChatsAbandoned{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} engaged chats were abandoned since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the abandonment rate is higher than usual{{ end }}.'
-        # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and keeps firing until it is below 25.5%.
-        # The threshold does not apply to an incident that the rule above reports.
-        # A quiet night leaves the recent rate unchanged.
+        # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and keeps firing until its recent value is below 25.5%.
+        # The threshold does not apply to an incident that the exporter has found.
         - alert: BotChatsAbandoned
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h]))
             / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) >= 60) > 0.3
-            unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="abandonment"} == 0
+            unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="abandonment"}[6h]) == 0
             or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="abandonment"}) > 0.255
             and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}[1h])
           for: 15m
@@ -266,7 +261,7 @@ spec:
       interval: 1m
       rules:
         # Fires if a segment's escalation or abandonment rate is higher than usual, unless an incident of the whole bot explains it.
-        # The gauge reaches 1 once chance and a bad day cannot explain that, and holds until a recovery.
+        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
         - alert: BotSegmentUnhealthy
           expr: max by (cluster, namespace, job, bot, channel, segment, outcome) (bot_baseline_deviation{kpi="segment_outcome"}) >= 1
           keep_firing_for: 10m
@@ -283,7 +278,7 @@ spec:
       interval: 1m
       rules:
         # Fires if the negative feedback rate is higher than usual, unless LLM errors explain it.
-        # The gauge reaches 1 once chance and a bad day cannot explain that, and holds until a recovery.
+        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
         - alert: BotNegativeFeedbackHigh
           expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="negative_feedback"}) >= 1
           keep_firing_for: 10m
@@ -296,14 +291,13 @@ spec:
             description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotNegativeFeedbackHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} feedback ratings were negative since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the negative feedback rate is higher than usual{{ end }}.'
-        # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, and keeps firing until it is below 34%.
-        # The threshold does not apply to an incident that the rule above reports, or if very few chats raise the rate.
-        # A quiet night leaves the recent rate unchanged.
+        # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, and keeps firing until its recent value is below 34%.
+        # The threshold does not apply to an incident that the exporter has found, or if very few chats raise the rate.
         - alert: BotNegativeFeedbackHigh
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[1d]))
             / (sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100) > 0.4
-            unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="negative_feedback"} == 0
+            unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="negative_feedback"}[1d]) == 0
             or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="negative_feedback"}) > 0.34
             and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}[1h])
           for: 30m
@@ -322,7 +316,7 @@ spec:
       rules:
         # Fires if the average CSAT rating in the last 7d is below 3.5, and keeps firing until it reaches 3.6.
         # A changed rating counts with its latest score, as in reports, unless the exporter has lost its state.
-        # The threshold does not apply for a week after BotCSATDropped, or to a new bot that may be below it by chance.
+        # The threshold does not apply during an incident and for a week after it, or to a new bot that may be below it by chance.
         - alert: BotCSATLow
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (
@@ -333,7 +327,7 @@ spec:
             < (
               3.6 * group by (cluster, namespace, job, bot, channel) (last_over_time(ALERTS{alertname="BotCSATLow",alertstate="firing"}[1h]))
               or 3.5 * group by (cluster, namespace, job, bot, channel) (bot_csat_score_count)
-              unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="csat"} == 0
+              unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="csat"}[1d]) == 0
             )
           for: 1h
           keep_firing_for: 10m
@@ -346,7 +340,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5 (threshold 3.5).'
         # Fires if the average CSAT rating is lower than usual, unless LLM errors explain it.
-        # The gauge reaches 1 once chance and a bad day cannot explain that, and holds until a recovery.
+        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
         - alert: BotCSATDropped
           expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="csat"}) >= 1
           keep_firing_for: 10m
@@ -464,7 +458,7 @@ spec:
       interval: 1m
       rules:
         # Fires if the LLM error rate is higher than usual.
-        # The gauge reaches 1 once chance and a bad day cannot explain that, and holds until a recovery.
+        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
         - alert: BotModelErrorsHigh
           expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_errors"}) >= 1
           keep_firing_for: 10m
@@ -477,9 +471,8 @@ spec:
             description: 'A high percentage of the bot''s LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `topk(1, sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h])) - (sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h] offset 1d)) or 0 * sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h]))) > 0)` $subject | query }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find the cause, run: bot-exporter why BotModelErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} LLM calls failed since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the LLM error rate is higher than usual{{ end }}.'
-        # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and keeps firing until it is below 8.5%.
-        # The threshold does not apply to an incident that the rule above reports.
-        # A quiet night leaves the recent rate unchanged.
+        # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and keeps firing until its recent value is below 8.5%.
+        # The threshold does not apply to an incident that the exporter has found.
         - alert: BotModelErrorsHigh
           expr: |-
             (
@@ -488,7 +481,7 @@ spec:
               or sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h]))
               / (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50) > 0.1
             )
-            unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="llm_errors"} == 0
+            unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="llm_errors"}[6h]) == 0
             or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="llm_errors"}) > 0.085
             and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
           for: 5m
@@ -528,7 +521,7 @@ spec:
       interval: 1m
       rules:
         # Fires if the tool error rate is higher than usual.
-        # The gauge reaches 1 once chance and a bad day cannot explain that, and holds until a recovery.
+        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
         - alert: BotToolErrorsHigh
           expr: max by (cluster, namespace, job, bot, channel, tool) (bot_baseline_deviation{kpi="tool_errors"}) >= 1
           keep_firing_for: 10m
@@ -541,14 +534,13 @@ spec:
             description: 'A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotToolErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool }}Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} calls failed since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the tool error rate is higher than usual{{ end }}.'
-        # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and keeps firing until it is below 17%.
-        # The threshold does not apply to an incident that the rule above reports.
-        # A quiet night leaves the recent rate unchanged.
+        # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and keeps firing until its recent value is below 17%.
+        # The threshold does not apply to an incident that the exporter has found.
         - alert: BotToolErrorsHigh
           expr: |-
             sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1h]))
             / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) >= 40) > 0.2
-            unless on (cluster, namespace, job, bot, channel, tool) bot_threshold_applies{kpi="tool_errors"} == 0
+            unless on (cluster, namespace, job, bot, channel, tool) last_over_time(bot_threshold_applies{kpi="tool_errors"}[1h]) == 0
             or max by (cluster, namespace, job, bot, channel, tool) (bot_recent_rate{kpi="tool_errors"}) > 0.17
             and on (cluster, namespace, job, bot, channel, tool) last_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
           for: 10m
@@ -591,7 +583,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the guardrail block rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 2 times the rate of the previous week.'
         # Fires if the average score is higher or lower than usual, unless LLM errors explain it.
-        # The gauge reaches 1 once chance and a bad day cannot explain that, and holds until a recovery.
+        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
         - alert: BotEvaluationScoreDropped
           expr: max by (cluster, namespace, job, bot, channel, evaluator) (bot_baseline_deviation{kpi="evaluation_score"}) >= 1
           keep_firing_for: 10m

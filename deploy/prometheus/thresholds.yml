@@ -42,7 +42,7 @@ rules:
       severity: warning # One of critical, warning or info.
       for: 15m # How long the condition must be true before the alert fires.
       window: 2h # Time window to evaluate.
-      factor: 0.33 # Threshold, as a fraction of yesterday's and last week's rates.
+      factor: 0.33 # Threshold, as a fraction of yesterday's and last week's rates. Applies only if you set a value here.
       min_count: 20 # Minimum number of chats with a handover request, both yesterday and expected today.
     # Users wait a long time before a human agent accepts their handover request.
     BotHandoverWaitLong:

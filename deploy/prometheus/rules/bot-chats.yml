@@ -76,7 +76,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 response time was {{ $value | humanizeDuration }} in the last 10 minutes (threshold 10 seconds).'
       # Fires if the fallback rate is higher than usual, unless LLM errors explain it.
-      # The gauge reaches 1 once chance and a bad day cannot explain that, and holds until a recovery.
+      # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
       - alert: BotFallbackRateHigh
         expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="fallback"}) >= 1
         keep_firing_for: 10m
@@ -89,14 +89,13 @@ groups:
           description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotFallbackRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
           summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} bot messages were fallbacks since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the fallback rate is higher than usual{{ end }}.'
-      # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, and keeps firing until it is below 17%.
-      # The threshold does not apply to an incident that the rule above reports, or if very few chats raise the rate.
-      # A quiet night leaves the recent rate unchanged.
+      # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, and keeps firing until its recent value is below 17%.
+      # The threshold does not apply to an incident that the exporter has found, or if very few chats raise the rate.
       - alert: BotFallbackRateHigh
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (increase(bot_fallbacks_total[1h]))
           / (sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100) > 0.2
-          unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="fallback"} == 0
+          unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="fallback"}[1h]) == 0
           or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="fallback"}) > 0.17
           and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}[1h])
         for: 10m
@@ -111,7 +110,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 20%).'
       # Fires if the abandonment rate is higher than usual, unless LLM errors explain it.
-      # The gauge reaches 1 once chance and a bad day cannot explain that, and holds until a recovery.
+      # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
       - alert: BotChatsAbandoned
         expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="abandonment"}) >= 1
         keep_firing_for: 10m
@@ -124,14 +123,13 @@ groups:
           description: 'A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotChatsAbandoned{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
           summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} engaged chats were abandoned since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the abandonment rate is higher than usual{{ end }}.'
-      # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and keeps firing until it is below 25.5%.
-      # The threshold does not apply to an incident that the rule above reports.
-      # A quiet night leaves the recent rate unchanged.
+      # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and keeps firing until its recent value is below 25.5%.
+      # The threshold does not apply to an incident that the exporter has found.
       - alert: BotChatsAbandoned
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h]))
           / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) >= 60) > 0.3
-          unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="abandonment"} == 0
+          unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="abandonment"}[6h]) == 0
           or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="abandonment"}) > 0.255
           and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}[1h])
         for: 15m

@@ -4,7 +4,7 @@ groups:
     interval: 1m
     rules:
       # Fires if the chat handover rate is higher than usual, unless LLM errors explain it.
-      # The gauge reaches 1 once chance and a bad day cannot explain that, and holds until a recovery.
+      # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
       - alert: BotHandoverRateHigh
         expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="up"}) >= 1
         keep_firing_for: 10m
@@ -17,9 +17,8 @@ groups:
           description: 'Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
           summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} chats had a handover since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the chat handover rate is higher than usual{{ end }}.'
-      # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, and keeps firing until it is below 25.5%.
-      # The threshold does not apply to an incident that the rule above reports, or to a bot that is new or usually near it.
-      # A quiet night leaves the recent rate unchanged.
+      # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%.
+      # The threshold does not apply to an incident that the exporter has found, or to a bot that is new or reaches 24% on ordinary days.
       - alert: BotHandoverRateHigh
         expr: |-
           (
@@ -28,9 +27,7 @@ groups:
             or sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1d]))
             / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50) > 0.3
           )
-          unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="handover"} == 0
-          or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="handover"}) > 0.255
-          and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}[1h])
+          unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="handover"}[1d]) == 0
         for: 10m
         keep_firing_for: 10m
         labels:

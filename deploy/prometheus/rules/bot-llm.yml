@@ -4,7 +4,7 @@ groups:
     interval: 1m
     rules:
       # Fires if the LLM error rate is higher than usual.
-      # The gauge reaches 1 once chance and a bad day cannot explain that, and holds until a recovery.
+      # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
       - alert: BotModelErrorsHigh
         expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_errors"}) >= 1
         keep_firing_for: 10m
@@ -17,9 +17,8 @@ groups:
           description: 'A high percentage of the bot''s LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `topk(1, sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h])) - (sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h] offset 1d)) or 0 * sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h]))) > 0)` $subject | query }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find the cause, run: bot-exporter why BotModelErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
           summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} LLM calls failed since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the LLM error rate is higher than usual{{ end }}.'
-      # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and keeps firing until it is below 8.5%.
-      # The threshold does not apply to an incident that the rule above reports.
-      # A quiet night leaves the recent rate unchanged.
+      # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and keeps firing until its recent value is below 8.5%.
+      # The threshold does not apply to an incident that the exporter has found.
       - alert: BotModelErrorsHigh
         expr: |-
           (
@@ -28,7 +27,7 @@ groups:
             or sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h]))
             / (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50) > 0.1
           )
-          unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="llm_errors"} == 0
+          unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="llm_errors"}[6h]) == 0
           or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="llm_errors"}) > 0.085
           and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
         for: 5m

@@ -29,7 +29,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the guardrail block rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 2 times the rate of the previous week.'
       # Fires if the average score is higher or lower than usual, unless LLM errors explain it.
-      # The gauge reaches 1 once chance and a bad day cannot explain that, and holds until a recovery.
+      # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
       - alert: BotEvaluationScoreDropped
         expr: max by (cluster, namespace, job, bot, channel, evaluator) (bot_baseline_deviation{kpi="evaluation_score"}) >= 1
         keep_firing_for: 10m

@@ -5,7 +5,7 @@ groups:
     rules:
       # Fires if the average CSAT rating in the last 7d is below 3.5, and keeps firing until it reaches 3.6.
       # A changed rating counts with its latest score, as in reports, unless the exporter has lost its state.
-      # The threshold does not apply for a week after BotCSATDropped, or to a new bot that may be below it by chance.
+      # The threshold does not apply during an incident and for a week after it, or to a new bot that may be below it by chance.
       - alert: BotCSATLow
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (
@@ -16,7 +16,7 @@ groups:
           < (
             3.6 * group by (cluster, namespace, job, bot, channel) (last_over_time(ALERTS{alertname="BotCSATLow",alertstate="firing"}[1h]))
             or 3.5 * group by (cluster, namespace, job, bot, channel) (bot_csat_score_count)
-            unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="csat"} == 0
+            unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="csat"}[1d]) == 0
           )
         for: 1h
         keep_firing_for: 10m
@@ -29,7 +29,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5 (threshold 3.5).'
       # Fires if the average CSAT rating is lower than usual, unless LLM errors explain it.
-      # The gauge reaches 1 once chance and a bad day cannot explain that, and holds until a recovery.
+      # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
       - alert: BotCSATDropped
         expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="csat"}) >= 1
         keep_firing_for: 10m

@@ -4,7 +4,7 @@ groups:
     interval: 1m
     rules:
       # Fires if a segment's escalation or abandonment rate is higher than usual, unless an incident of the whole bot explains it.
-      # The gauge reaches 1 once chance and a bad day cannot explain that, and holds until a recovery.
+      # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
       - alert: BotSegmentUnhealthy
         expr: max by (cluster, namespace, job, bot, channel, segment, outcome) (bot_baseline_deviation{kpi="segment_outcome"}) >= 1
         keep_firing_for: 10m

@@ -4,7 +4,7 @@ groups:
     interval: 1m
     rules:
       # Fires if the tool error rate is higher than usual.
-      # The gauge reaches 1 once chance and a bad day cannot explain that, and holds until a recovery.
+      # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
       - alert: BotToolErrorsHigh
         expr: max by (cluster, namespace, job, bot, channel, tool) (bot_baseline_deviation{kpi="tool_errors"}) >= 1
         keep_firing_for: 10m
@@ -17,14 +17,13 @@ groups:
           description: 'A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotToolErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
           summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool }}Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} calls failed since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the tool error rate is higher than usual{{ end }}.'
-      # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and keeps firing until it is below 17%.
-      # The threshold does not apply to an incident that the rule above reports.
-      # A quiet night leaves the recent rate unchanged.
+      # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and keeps firing until its recent value is below 17%.
+      # The threshold does not apply to an incident that the exporter has found.
       - alert: BotToolErrorsHigh
         expr: |-
           sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1h]))
           / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) >= 40) > 0.2
-          unless on (cluster, namespace, job, bot, channel, tool) bot_threshold_applies{kpi="tool_errors"} == 0
+          unless on (cluster, namespace, job, bot, channel, tool) last_over_time(bot_threshold_applies{kpi="tool_errors"}[1h]) == 0
           or max by (cluster, namespace, job, bot, channel, tool) (bot_recent_rate{kpi="tool_errors"}) > 0.17
           and on (cluster, namespace, job, bot, channel, tool) last_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
         for: 10m

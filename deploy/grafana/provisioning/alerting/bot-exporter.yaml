@@ -90,9 +90,7 @@ groups:
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50) > 0.3
                 or sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1d]))
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50) > 0.3)
-                unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="handover"} == 0
-                or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="handover"}) > 0.255
-                and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}[1h])
+                unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="handover"}[1d]) == 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -791,7 +789,7 @@ groups:
               expr: |-
                 sum by (cluster, namespace, job, bot, channel) (increase(bot_fallbacks_total[1h]))
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100) > 0.2
-                unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="fallback"} == 0
+                unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="fallback"}[1h]) == 0
                 or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="fallback"}) > 0.17
                 and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}[1h])
               instant: true
@@ -928,7 +926,7 @@ groups:
               expr: |-
                 sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h]))
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) >= 60) > 0.3
-                unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="abandonment"} == 0
+                unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="abandonment"}[6h]) == 0
                 or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="abandonment"}) > 0.255
                 and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}[1h])
               instant: true
@@ -1141,7 +1139,7 @@ groups:
               expr: |-
                 sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[1d]))
                 / (sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100) > 0.4
-                unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="negative_feedback"} == 0
+                unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="negative_feedback"}[1d]) == 0
                 or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="negative_feedback"}) > 0.34
                 and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}[1h])
               instant: true
@@ -1220,7 +1218,7 @@ groups:
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50)
                 < (3.6 * group by (cluster, namespace, job, bot, channel) (last_over_time(ALERTS{alertname="BotCSATLow",alertstate="firing"}[1h]))
                 or 3.5 * group by (cluster, namespace, job, bot, channel) (bot_csat_score_count)
-                unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="csat"} == 0)
+                unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="csat"}[1d]) == 0)
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1786,7 +1784,7 @@ groups:
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 50) > 0.1
                 or sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h]))
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50) > 0.1)
-                unless on (cluster, namespace, job, bot, channel) bot_threshold_applies{kpi="llm_errors"} == 0
+                unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="llm_errors"}[6h]) == 0
                 or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="llm_errors"}) > 0.085
                 and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
               instant: true
@@ -2000,7 +1998,7 @@ groups:
               expr: |-
                 sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1h]))
                 / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) >= 40) > 0.2
-                unless on (cluster, namespace, job, bot, channel, tool) bot_threshold_applies{kpi="tool_errors"} == 0
+                unless on (cluster, namespace, job, bot, channel, tool) last_over_time(bot_threshold_applies{kpi="tool_errors"}[1h]) == 0
                 or max by (cluster, namespace, job, bot, channel, tool) (bot_recent_rate{kpi="tool_errors"}) > 0.17
                 and on (cluster, namespace, job, bot, channel, tool) last_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
               instant: true
