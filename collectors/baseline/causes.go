@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"math"
 	"slices"
 	"time"
 )
@@ -44,7 +45,7 @@ func (s *Subject) hasCause(effect *incident, minute int64) bool {
 		case !cause.wasOpenSince(minute-aftermath) || effect.opened < cause.since-simultaneous:
 			return false
 		case other.spec.Shared:
-			return effect.size() <= sharedReach*cause.size()
+			return math.Abs(effect.size()) <= sharedReach*cause.size()
 		}
 		return other.channel == s.channel
 	})
