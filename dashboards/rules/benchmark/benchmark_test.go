@@ -6,7 +6,8 @@
 //
 //	CHECK_ALERTS=1         Run everything instead of a quick subset.
 //	ALERT_SEED=N           Simulate other bots. Only the overall goals are checked, and not the single cases.
-//	ALERT_INTERVAL=N       Evaluate simulations of four weeks or more every N minutes. The default of 10 is fast, but inexact.
+//	ALERT_INTERVAL=N       Evaluate simulations of four weeks or more every N minutes. The default of 10 is inexact
+//	                       for fixed thresholds. The detectors always test every minute.
 //	ALERT_NOTIFICATIONS=1  Log every notification with its text.
 //	ALERT_RECORDINGS=DIR   Also replay the recorded calls and ratings in this directory.
 package benchmark
