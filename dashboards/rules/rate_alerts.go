@@ -133,5 +133,6 @@ func (r thresholdRule) continues() (e promql.Expr, text string) {
 		w = 3 * hour
 	}
 	below := r.alert.measured(r.selection, w, r.rate.MinCount).Where("<=", r.rate.Above)
-	return e.Unless(below.And(wasFiring(firing.Ago(w.window())), r.subject()...)), text + " or it averages below the threshold for " + w.String()
+	sinceItFired := below.And(wasFiring(firing.Ago(w.window())), r.subject()...)
+	return e.Unless(sinceItFired), text + " or it averages below the threshold for " + w.String()
 }
