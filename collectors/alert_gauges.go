@@ -29,7 +29,7 @@ var (
 	RecentRate = subjectGauge("bot_recent_rate",
 		"A KPI's rate since its last significant change, over at most a week. A period without observations does not change it.")
 	ThresholdApplies = subjectGauge("bot_threshold_applies",
-		"0 if crossing a KPI's default threshold is no news, for example because an incident has reported it. Otherwise 1.")
+		"1 if a KPI's default threshold applies, and 0 if it does not, for example during an incident.")
 
 	SilenceOnset = metric.OneOf("onset", AnyOnset, SuddenOnset, BusyOnset)
 	Silence      = metric.Gauge("bot_silence_seconds", "Time since the latest user message.")

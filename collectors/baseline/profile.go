@@ -78,7 +78,7 @@ func (p *Profile) Observe(at int64, count, sum uint32) {
 	p.totals.Tolerance += n * usual.tolerance
 }
 
-// usual returns what is usual in the hour of the latest observation.
+// usual returns the forecast for the hour of the latest observation.
 func (p *Profile) usual() (_ *usual, known bool) {
 	if p.forecast == nil {
 		p.forecast = newForecast(p.scale, p.lessons(), p.today.number)

@@ -68,7 +68,7 @@ type cache struct {
 	silentUntil int64   // the first hour that it does not cover
 }
 
-// state holds what a subject remembers besides its profile.
+// state holds the stored fields of a subject, except its profile.
 type state struct {
 	last    int64 // time of the latest observation, in Unix nanoseconds
 	pending tally // the observations of that minute, until it ends

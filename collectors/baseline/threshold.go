@@ -6,7 +6,7 @@ import (
 )
 
 // Threshold describes the default threshold of the alert on a KPI. The alerting rule compares the KPI with it, and asks
-// [Subject.ThresholdApplies] about the cases in which crossing it is no news.
+// [Subject.ThresholdApplies] whether the subject is exempt.
 type Threshold struct {
 	Value  float64       // in the KPI's unit
 	Window time.Duration // the longest window of the rule

@@ -63,7 +63,7 @@ func baselineTerms() (terms []baselineTerm) {
 	return terms
 }
 
-// amount returns what the change of a field adds to the term, in the unit of the baseline's scale.
+// amount converts the change of a field to the term's increase, in the unit of the baseline's scale.
 func (t *baselineTerm) amount(field Field, change int64) int64 {
 	isScore := t.baseline.Scale == baseline.Score
 	switch {
