@@ -8,8 +8,8 @@ const (
 	collapseShare = 0.1
 	// maxPlausibleRate limits that number, because a bot that is usually bad may be fixed at any time.
 	maxPlausibleRate = 0.2
-	// collapseLimit is the number of missing failures that opens an incident, and of returned failures that closes it.
-	collapseLimit = 4
+	// An incident opens when this many failures are missing from that share, and closes when this many have returned.
+	collapseLimit, resumeLimit = 2.2, 4
 )
 
 // watchCollapse looks for a rate that has fallen to almost zero. The argument floor is the lowest usual rate.
@@ -50,5 +50,5 @@ func (in *incident) hasResumed(latest *evidence) bool {
 		in.relapse()
 	}
 	isUsual := r.span > maxIdle
-	return returned > collapseLimit || isUsual
+	return returned > resumeLimit || isUsual
 }

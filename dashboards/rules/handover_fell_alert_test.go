@@ -41,7 +41,7 @@ func TestHandoverFellIgnoresAClockChangeButNotAMissingMorning(t *testing.T) {
 	}
 }
 
-func TestHandoverFellFiresWithinHoursAndResolvesOnce(t *testing.T) {
+func TestHandoverFellFiresWithinTwoHoursAndResolvesOnce(t *testing.T) {
 	const step = 5 * time.Minute
 	for _, hourly := range []float64{120, 6000} {
 		handovers := slices.Concat(slices.Repeat([]float64{0.1 * hourly}, learningDays), []float64{0, 0.1 * hourly})
@@ -53,8 +53,8 @@ func TestHandoverFellFiresWithinHoursAndResolvesOnce(t *testing.T) {
 		alerts := bot.history(t).withBaselines(t, step, until).evaluate(t, rulesNamed(t, fellAlert, "{}"), onset, until, step)
 
 		require.Len(t, alerts, 1)
-		assert.Less(t, hoursAfterOnset(alerts[0].From), 6.0)
-		assert.InDelta(t, 24+2, hoursAfterOnset(alerts[0].Until), 2)
+		assert.Less(t, hoursAfterOnset(alerts[0].From), 2.0)
+		assert.InDelta(t, 24+1, hoursAfterOnset(alerts[0].Until), 1)
 		assert.Regexp(t, `: 0 of \d+ chats had a handover since Jan 16`, alerts[0].Annotation(t, "summary", alerts[0].From))
 	}
 }
