@@ -5,6 +5,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
@@ -29,8 +30,14 @@ func (sel selection) firing(name string) promql.Selector {
 
 // wasFiring returns the alerts of a selector that fired in the last hour. Unlike the current value of ALERTS, they
 // outlast a restart of Prometheus.
-func wasFiring(alerts promql.Selector) promql.Expr {
-	return alerts.EachOver("last_over_time", hour.window())
+func (sel selection) wasFiring(alerts promql.Selector) promql.Expr {
+	e := alerts.EachOver("last_over_time", hour.window())
+	if !slices.ContainsFunc(sel.scope.Installation, isCluster) {
+		return e
+	}
+	// vmalert and Thanos Ruler add their external labels to ALERTS, so its cluster may be one that no exporter has.
+	external := alerts.Each().Unless(sel.scope.Of(self.Ready).Each(), cluster)
+	return e.Or(external.Without("max", cluster))
 }
 
 // ReadsOwnState reports whether the alert has a lower threshold while it fires, which a backtest cannot reproduce.

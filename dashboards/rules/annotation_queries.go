@@ -77,7 +77,9 @@ func labelSentence(l metric.Label, format string) string {
 	return `{{ with . | first | label "` + l.Name + `" }} ` + fmt.Sprintf(format, "{{ . }}") + "{{ end }}"
 }
 
-func isCluster(l metric.Label) bool { return l.Name == "cluster" }
+var cluster = metric.Label{Name: "cluster"}
+
+func isCluster(l metric.Label) bool { return l.Name == cluster.Name }
 
 // scrapedCluster is a template expression for an alert's cluster. It is empty if no exporter has that label, because
 // vmalert and Thanos Ruler add their external labels to alerts.

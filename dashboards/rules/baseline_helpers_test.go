@@ -153,7 +153,7 @@ func (h history) evaluateFile(t *testing.T, file ruleFile, from, until, every ti
 func (h history) notifications(t *testing.T, alerts []*Alert, from, until, every Duration) string {
 	t.Helper()
 	var words []string
-	for _, a := range h.evaluate(t, alerts, time.Duration(from), time.Duration(until), time.Duration(every)) {
+	for _, a := range h.evaluateWithBothRulers(t, alerts, time.Duration(from), time.Duration(until), time.Duration(every)) {
 		words = append(words, a.Labels.Get("severity"))
 		if !a.Until.After(afterEpoch(time.Duration(until))) {
 			words = append(words, "resolved")

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
 // withExternalCluster adds a label to the output of every rule, as vmalert does with -external.label.
@@ -25,14 +27,35 @@ func withExternalCluster(file ruleFile) ruleFile {
 	return file
 }
 
-// withExporter adds a ready exporter for the first series.
+// withExporter adds a ready exporter for the first series, unless the history has an exporter.
 func (h history) withExporter() history {
+	if slices.ContainsFunc(h.History, func(s promql.Series) bool { return s.Metric.Get("__name__") == self.Ready.Name }) {
+		return h
+	}
 	target := h.History[0].Metric.MatchLabels(true, "cluster", "namespace", "job")
 	ready := promql.Series{Metric: labels.NewBuilder(target).Set("__name__", self.Ready.Name).Labels()}
 	for _, point := range h.History[0].Floats {
 		ready.Floats = append(ready.Floats, promql.FPoint{T: point.T, F: 1})
 	}
 	return history{append(slices.Clone(h.History), ready)}
+}
+
+// evaluateWithBothRulers is like evaluate, and also checks that an external cluster label changes no alert.
+func (h history) evaluateWithBothRulers(t *testing.T, alerts []*Alert, from, until, every time.Duration) []promtest.Alert {
+	t.Helper()
+	result := h.evaluate(t, alerts, from, until, every)
+	if h.History[0].Metric.Has("cluster") {
+		return result
+	}
+	describe := func(list []promtest.Alert) (lines []string) {
+		for _, a := range list {
+			lines = append(lines, fmt.Sprint(a.Labels.MatchLabels(false, "cluster"), a.From, a.Until))
+		}
+		return lines
+	}
+	external := h.withExporter().evaluateFile(t, withExternalCluster(fileOf(alerts)), from, until, every)
+	assert.ElementsMatch(t, describe(result), describe(external), "with an external cluster label")
+	return result
 }
 
 func TestAlertsAndTheirFactsSurviveAnExternalCluster(t *testing.T) {

@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/prometheus/common/model"
 
@@ -51,7 +52,8 @@ func (b *builder) perBot(more ...metric.Label) []metric.Label {
 // and production would have the same text.
 func (c Config) installationText() (text string) {
 	for _, l := range c.labelsBesideJob() {
-		text += fmt.Sprintf(`{{ with index $labels %q }} The %[1]s is {{ . }}.{{ end }}`, l.Name)
+		title := strings.ToUpper(l.Name[:1]) + l.Name[1:]
+		text += fmt.Sprintf(`{{ with index $labels %q }} %s: {{ . }}.{{ end }}`, l.Name, title)
 	}
 	return text
 }

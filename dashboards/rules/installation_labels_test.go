@@ -67,7 +67,7 @@ func TestBusyInstallationDoesNotHideTheIncidentOfAnother(t *testing.T) {
 		assert.Equal(t, "one", alerts[0].Labels.Get(label))
 		assert.Contains(t, alerts[0].Annotation(t, "summary", afterEpoch(onset+5*time.Hour)), "100 of 200 chats")
 		if config == "{}" {
-			assert.Contains(t, alerts[0].Annotation(t, "description", alerts[0].From), "The "+label+" is one.")
+			assert.Contains(t, strings.ToLower(alerts[0].Annotation(t, "description", alerts[0].From)), " "+label+": one.")
 		}
 	}
 }

@@ -49,7 +49,7 @@ func (i incidentAlert) rule(sel selection, deviation float64, a Alert) Alert {
 	}
 	a.Expr = reaches(collectors.BaselineDeviation)
 	a.Threshold = i.problem
-	a.comment = "The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks."
+	a.comment = "If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks."
 	switch common := a.Settings.common(); {
 	case len(i.baseline.Causes) == 0:
 	case common.Standalone || common.Severity == critical:

@@ -48,7 +48,7 @@ func handoverBot(t *testing.T, instance string, hourly, rate float64, phases ...
 
 func (h history) afterOnset(t *testing.T, config string, hours time.Duration) []promtest.Alert {
 	t.Helper()
-	return h.evaluate(t, rulesNamed(t, handoverAlert, config), onset-time.Hour, onset+hours*time.Hour, coarseStep)
+	return h.evaluateWithBothRulers(t, rulesNamed(t, handoverAlert, config), onset-time.Hour, onset+hours*time.Hour, coarseStep)
 }
 
 func kindsOf(alerts []promtest.Alert) string {
@@ -202,7 +202,7 @@ func TestDefaultThresholdAppliesToANewBotWhoseRateWasLow(t *testing.T) {
 				steps+12, usual, steps-1, usual*steps)}
 			until := time.Duration(age+3) * time.Hour
 			h := bot.history(t).withBaselines(t, coarseStep, until)
-			alerts := h.evaluate(t, rulesNamed(t, handoverAlert, "{}"), 0, until, coarseStep)
+			alerts := h.evaluateWithBothRulers(t, rulesNamed(t, handoverAlert, "{}"), 0, until, coarseStep)
 			assert.Equal(t, want, kindsOf(alerts), "%d%% for %d hours", usual, age)
 		}
 	}

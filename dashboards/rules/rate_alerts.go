@@ -121,7 +121,7 @@ func (r thresholdRule) continues() (e promql.Expr, text string) {
 	recovered := round(hysteresis * r.rate.Above)
 	firing := r.firing(r.spec.key).Is(alertBaseline, fixed)
 	recent := r.scope.Of(collectors.RecentRate).Is(collectors.BaselineKPI, r.alert.baseline.Name).Each().Max(r.subject()...)
-	e = recent.Where(">", recovered).And(wasFiring(firing), r.subject()...)
+	e = recent.Where(">", recovered).And(r.wasFiring(firing), r.subject()...)
 	text = "its recent value is below " + formatPercent(recovered)
 	if !r.isTarget() {
 		return e, text
@@ -133,6 +133,6 @@ func (r thresholdRule) continues() (e promql.Expr, text string) {
 		w = 3 * hour
 	}
 	below := r.alert.measured(r.selection, w, r.rate.MinCount).Where("<=", r.rate.Above)
-	sinceItFired := below.And(wasFiring(firing.Ago(w.window())), r.subject()...)
+	sinceItFired := below.And(r.wasFiring(firing.Ago(w.window())), r.subject()...)
 	return e.Unless(sinceItFired), text + " or it averages below the threshold for " + w.String()
 }

@@ -132,8 +132,12 @@ func TestReleasedRecordingRulesAreKept(t *testing.T) {
 // Users can only review the rules if they are short.
 func TestDefaultRuleFilesAreSmall(t *testing.T) {
 	const grafanaCloudGroups = 35
-	// These rules cannot be shorter without losing a result. Lists of labels take more than a third of their text.
-	longer := map[string]int{"BotModelErrorsHigh": 754, "BotModelCostHigh": 749}
+	// These rules cannot be shorter without losing a result. Lists of labels take more than a third of their text, and
+	// all but the last have 150 characters that keep their hysteresis working with an external cluster label.
+	longer := map[string]int{
+		"BotModelErrorsHigh": 904, "BotCSATLow": 757, "BotNegativeFeedbackHigh": 751, "BotChatsAbandoned": 734, "BotToolErrorsHigh": 725,
+		"BotModelCostHigh": 749,
+	}
 	files, err := defaultFiles()
 	require.NoError(t, err)
 	var size, groups, records int

@@ -22,7 +22,7 @@ groups:
           severity: critical
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
-          description: Prometheus is getting no metrics from any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}. The exporters may be down, restarting repeatedly or unreachable.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Prometheus is getting no metrics from any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}. The exporters may be down, restarting repeatedly or unreachable.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterDown.md
           summary: 'Prometheus cannot scrape any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}: KPIs are missing, and KPI alerts cannot fire.'
       # Fires if none of a job's exporters is ready.
@@ -34,7 +34,7 @@ groups:
           severity: critical
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: Every exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Every exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterNotReady.md
           summary: 'No exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} has been ready for 10 minutes: KPIs are missing or not updating.'
       # Fires if none of a job's standalone receivers could be scraped for most of the last 10m.
@@ -51,7 +51,7 @@ groups:
           severity: critical
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
-          description: Either Prometheus cannot scrape the receiver of job {{ $labels.job }}, or the receiver is failing to store any events in NATS.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Either Prometheus cannot scrape the receiver of job {{ $labels.job }}, or the receiver is failing to store any events in NATS.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
           summary: 'The receiver of job {{ $labels.job }} is not accepting events: events that bots send over HTTP are missing from the KPIs.'
       # Fires if the embedded NATS server has used more than 80% of its storage.
@@ -64,7 +64,7 @@ groups:
           state: low_storage
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space and restart the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space and restart the exporter.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the embedded NATS server has used {{ $value | printf "%.2g" | humanizePercentage }} of its storage, and rejects new events when it is full.'
       # Fires if at least one of the configured partitions has no ready exporter.
@@ -84,7 +84,7 @@ groups:
           severity: critical
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: The events of job {{ $labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The events of job {{ $labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionMissing.md
           summary: 'Job {{ $labels.job }}: no exporter is ready for {{ $value }} of its partitions, so KPIs are too low.'
       # Fires if the exporters of a job report different numbers of partitions.
@@ -104,7 +104,7 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: The exporters of job {{ $labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The exporters of job {{ $labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionsMixed.md
           summary: 'Job {{ $labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.'
       # Fires if more than 0 events arrived in the wrong partition in the last 1h.
@@ -115,7 +115,7 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: Each event is still counted once, but a user or chat with events in two partitions is counted twice. Either the subject mappings of the NATS servers do not match --partition, or an event's subject contains the wrong bot or channel.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Each event is still counted once, but a user or chat with events in two partitions is counted twice. Either the subject mappings of the NATS servers do not match --partition, or an event''s subject contains the wrong bot or channel.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMisplaced.md
           summary: 'Job {{ $labels.job }}: events arrived in the wrong partition (about {{ $value | printf "%.0f" }} in the last hour), so users may be counted twice.'
       # Fires if targets of one installation and partition have the same first event, or differ only in `instance` and `pod`.
@@ -130,7 +130,7 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: Job {{ $labels.job }} has {{ $value }} targets that appear to count the same stream. To count each event once, add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Job {{ $labels.job }} has {{ $value }} targets that appear to count the same stream. To count each event once, add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedTwice.md
           summary: 'Job {{ $labels.job }}: dashboards and alerts are adding up {{ $value }} replicas, so KPIs are too high.'
       # Fires if the timestamp of the first event that an exporter counted changed in the last 1d.
@@ -143,7 +143,7 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: In the last day, exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'In the last day, exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedAnew.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} lost its saved counters and recounted the stream: totals that span the restart may be far too high.'
       # Fires if an exporter reports that the NATS stream no longer matches its saved position.
@@ -155,7 +155,7 @@ groups:
           severity: critical
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: The stream differs from the checkpoint (the saved counters and stream position) in the field "{{ $labels.field }}". The exporter serves no KPIs until you resolve the mismatch as described in the runbook.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The stream differs from the checkpoint (the saved counters and stream position) in the field "{{ $labels.field }}". The exporter serves no KPIs until you resolve the mismatch as described in the runbook.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamIdentityBroken.md
           summary: 'Job {{ $labels.job }}: the NATS stream does not match the exporter''s checkpoint, so the exporter has stopped counting events.'
       # Fires if NATS lost more than 0 messages in the last 1h.
@@ -166,7 +166,7 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: The usual cause is a power failure. The number includes only messages that the exporter had already counted, and they remain in the KPIs. An unknown number of unread messages may also be lost, and their events will never be counted.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The usual cause is a power failure. The number includes only messages that the exporter had already counted, and they remain in the KPIs. An unknown number of unread messages may also be lost, and their events will never be counted.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerLostMessages.md
           summary: 'Job {{ $labels.job }}: the NATS server lost its newest messages (about {{ $value | printf "%.0f" }} in the last hour), so KPIs may be too low.'
       # Fires if the backlog is above 10000 messages.
@@ -180,7 +180,7 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: The exporter has not yet processed all messages in the stream. The threshold is a backlog of 10000 messages, or any backlog if the exporter has made no progress for 15 minutes.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The exporter has not yet processed all messages in the stream. The threshold is a backlog of 10000 messages, or any backlog if the exporter has made no progress for 15 minutes.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterLagging.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is behind the NATS stream (message backlog {{ $value | humanize }}): KPIs are out of date.'
       # Fires if the exporter last saved its counters to disk more than 5m ago.
@@ -192,7 +192,7 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: The exporter is not saving its counters to disk. After a crash, it would have to reprocess all messages since the last checkpoint. That works only if the stream still contains those messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The exporter is not saving its counters to disk. After a crash, it would have to reprocess all messages since the last checkpoint. That works only if the stream still contains those messages.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCheckpointStale.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the last checkpoint is {{ $value | humanizeDuration }} old (threshold 5 minutes).'
       # Fires if replicas report different hashes of their state at the same position in the stream.
@@ -210,7 +210,7 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: Replicas of job {{ $labels.job }} had different states after processing stream message {{ $value }}. Their states should be identical, because they use the same stream, configuration and pseudonymization key.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Replicas of job {{ $labels.job }} had different states after processing stream message {{ $value }}. Their states should be identical, because they use the same stream, configuration and pseudonymization key.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReplicasDiverged.md
           summary: 'Job {{ $labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.'
       # Fires if the last configuration reload failed.
@@ -222,7 +222,7 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: The exporter could not read or apply its configuration file, and is still using the previous configuration. Fix the file before the exporter restarts.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The exporter could not read or apply its configuration file, and is still using the previous configuration. Fix the file before the exporter restarts.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotConfigReloadFailed.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} failed to reload its configuration file: the next restart may fail.'
       # Fires if the clocks of the NATS server and the exporter differ by more than 1m.
@@ -234,7 +234,7 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: One of the two clocks is wrong. The exporter uses the NATS server's timestamps to place events in time, so event times may be wrong.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'One of the two clocks is wrong. The exporter uses the NATS server''s timestamps to place events in time, so event times may be wrong.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: its clock and the NATS server''s clock differ by {{ $value | humanizeDuration }} (threshold 1 minute).'
       # Fires if the NATS server's clock was ahead and has been set back.
@@ -246,7 +246,7 @@ groups:
           state: stalled
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: NATS stored messages with future timestamps before its clock was corrected. Until real time reaches {{ $value | humanizeTimestamp }}, the exporter does not close chats, start a new day, or remove users from rolling windows. Message totals still update.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'NATS stored messages with future timestamps before its clock was corrected. Until real time reaches {{ $value | humanizeTimestamp }}, the exporter does not close chats, start a new day, or remove users from rolling windows. Message totals still update.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: no chats will close until {{ $value | humanizeTimestamp }}, because the NATS server''s clock was ahead.'
       # Fires if an exporter reports that the stream does not store the expected subjects, or fails to copy messages from another stream.
@@ -258,7 +258,7 @@ groups:
           severity: critical
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: The exporter looks healthy, but there is a problem with the "{{ $labels.setting }}" setting of its NATS stream. The runbook explains how to check this setting.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The exporter looks healthy, but there is a problem with the "{{ $labels.setting }}" setting of its NATS stream. The runbook explains how to check this setting.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamUnread.md
           summary: 'Job {{ $labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low or not updating.'
       # Fires if the number of KPI series is above 90% of the limit in `limits.series`.
@@ -270,7 +270,7 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other label values together as __other__.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other label values together as __other__.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the KPI metrics use {{ $value | printf "%.2g" | humanizePercentage }} of the series limit (threshold 90%).'
       # Fires if Prometheus has the exporter's counters, but not the classic series of its histograms.
@@ -283,7 +283,7 @@ groups:
           state: no_classic_histograms
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: 'Prometheus probably scrapes only native histograms. Add always_scrape_classic_histograms: true to the scrape job. In Prometheus 2, the setting is scrape_classic_histograms.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}'
+          description: 'Prometheus probably scrapes only native histograms. Add always_scrape_classic_histograms: true to the scrape job. In Prometheus 2, the setting is scrape_classic_histograms.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
           summary: 'Job {{ $labels.job }}: Prometheus stores no classic histograms, so BotSilent and other alerts cannot fire.'
   - name: bot-exporter.alerts.2
@@ -298,7 +298,7 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
-          description: The receivers of job {{ $labels.job }} have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span stream deletes these spans before they are processed, their chats are lost.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The receivers of job {{ $labels.job }} have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span stream deletes these spans before they are processed, their chats are lost.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLagging.md
           summary: 'Job {{ $labels.job }}: the oldest unprocessed span is {{ $value | humanizeDuration }} old (threshold 2 minutes), so chats from traces are counted late.'
       # Fires if a job's receivers lost more than 0 spans in the last 1h.
@@ -314,6 +314,6 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
-          description: The receivers of job {{ $labels.job }} lost messages from the span stream (about {{ $value | printf "%.0f" }} in the last hour). Each message can hold several spans. The KPIs for this period will stay too low.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The receivers of job {{ $labels.job }} lost messages from the span stream (about {{ $value | printf "%.0f" }} in the last hour). Each message can hold several spans. The KPIs for this period will stay too low.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLostSpans.md
           summary: 'Job {{ $labels.job }}: accepted spans were lost, so chats from traces are missing from the KPIs.'

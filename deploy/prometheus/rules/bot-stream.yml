@@ -15,7 +15,7 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
-          description: Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ $value | humanizeDuration }} for about 10% of events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ $value | humanizeDuration }} for about 10% of events.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 event delay was {{ $value | humanizeDuration }} in the last 15 minutes (threshold 15 minutes).'
       # Fires if the exporter rejected more than 20 messages in the last 10m and counted no events.
@@ -30,7 +30,7 @@ groups:
           severity: critical
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: Messages are arriving on the NATS stream of job {{ $labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Messages are arriving on the NATS stream of job {{ $labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsAllRejected.md
           summary: 'Job {{ $labels.job }}: the exporter rejected all {{ $value | printf "%.0f" }} messages in the last 10 minutes, so no events are being counted.'
       # Fires if the rejection rate in the last 30m is above 10%.
@@ -51,7 +51,7 @@ groups:
           window: 30m
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&var-smoothing=30m&to=now
-          description: In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
           summary: 'Job {{ $labels.job }}, {{ with index $labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes (threshold 10%).'
       # Fires if the number of messages lost in the last 1h is above 100.
@@ -62,7 +62,7 @@ groups:
           severity: critical
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
           summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
       # Fires if the number of messages lost in the last 1h is above 0, but not above 100.
@@ -73,7 +73,7 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
           summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
       # Fires if label values were replaced by `__other__` more than 0 times in the last 1d.
@@ -84,6 +84,6 @@ groups:
           severity: info
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: The number of updates to {{ $labels.metric }} that were counted under {{ $labels.label }}="__other__" in the last day is {{ $value | printf "%.0f" }}. Totals are still exact, but breakdowns by this label do not show the newest values.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The number of updates to {{ $labels.metric }} that were counted under {{ $labels.label }}="__other__" in the last day is {{ $value | printf "%.0f" }}. Totals are still exact, but breakdowns by this label do not show the newest values.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
           summary: 'Job {{ $labels.job }}: label {{ $labels.label }} of {{ $labels.metric }} has reached its cardinality limit, so new values are counted as __other__.'

@@ -64,7 +64,7 @@ groups:
           __dashboardUid__: bot-handover
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: Users ask for a human agent in a high percentage of chats.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Users ask for a human agent in a high percentage of chats.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate is higher than usual.'
         labels:
@@ -135,7 +135,7 @@ groups:
           __dashboardUid__: bot-handover
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: Users ask for a human agent in a high percentage of chats.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Users ask for a human agent in a high percentage of chats.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 30%).'
         labels:
@@ -201,7 +201,7 @@ groups:
           __dashboardUid__: bot-handover
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: Users have almost stopped asking for a human agent. The handover feature may be broken.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Users have almost stopped asking for a human agent. The handover feature may be broken.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: handovers have almost stopped.'
         labels:
@@ -269,7 +269,7 @@ groups:
           __dashboardUid__: bot-handover
           __panelId__: "28"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 25% of accepted handover requests.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 25% of accepted handover requests.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p75 handover wait time was {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last hour (threshold 5 minutes).'
         labels:
@@ -340,7 +340,7 @@ groups:
           __dashboardUid__: bot-handover
           __panelId__: "40"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: No human agent has accepted a handover request from bot {{ .Labels.bot }} on {{ .Labels.channel }} in the last 30 minutes, although human agents are usually on duty at this time.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'No human agent has accepted a handover request from bot {{ .Labels.bot }} on {{ .Labels.channel }} in the last 30 minutes, although human agents are usually on duty at this time.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: a user has been waiting {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for a human agent (threshold 10 minutes).'
         labels:
@@ -411,7 +411,7 @@ groups:
           __dashboardUid__: bot-handover
           __panelId__: "42"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverUnanswered.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the missed handover rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day (threshold 50%).'
         labels:
@@ -488,7 +488,7 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "42"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: In the last 10 minutes, users started new chats, but the bot did not respond to any message. The threshold is 20 user messages.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'In the last 10 minutes, users started new chats, but the bot did not respond to any message. The threshold is 20 user messages.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no responses for 10 minutes, although users sent {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages.'
         labels:
@@ -560,7 +560,7 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "42"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: In the last 45 minutes, users started new chats, but the bot did not respond to any message. The threshold is 15 user messages.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'In the last 45 minutes, users started new chats, but the bot did not respond to any message. The threshold is 15 user messages.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no responses for 45 minutes, although users sent {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages.'
         labels:
@@ -632,7 +632,7 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "42"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: In the last day, users started new chats, but the bot did not respond to any message. The threshold is 5 user messages.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'In the last day, users started new chats, but the bot did not respond to any message. The threshold is 5 user messages.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no responses for 1 day, although users sent {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages.'
         labels:
@@ -700,7 +700,7 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "28"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of responses.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of responses.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p90 response time was {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last 10 minutes (threshold 10 seconds).'
         labels:
@@ -765,7 +765,7 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "29"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate is higher than usual.'
         labels:
@@ -791,7 +791,8 @@ groups:
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100) > 0.2
                 unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="fallback"}[1h]) == 0
                 or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="fallback"}) > 0.17
-                and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}[1h])
+                and on (cluster, namespace, job, bot, channel) (last_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}[1h])
+                or max without (cluster) (ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -836,7 +837,7 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "29"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 20%).'
         labels:
@@ -902,7 +903,7 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "26"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate is higher than usual.'
         labels:
@@ -928,7 +929,8 @@ groups:
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) >= 60) > 0.3
                 unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="abandonment"}[6h]) == 0
                 or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="abandonment"}) > 0.255
-                and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}[1h])
+                and on (cluster, namespace, job, bot, channel) (last_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}[1h])
+                or max without (cluster) (ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -973,7 +975,7 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "26"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 30%).'
         labels:
@@ -1044,7 +1046,7 @@ groups:
           __dashboardUid__: bot-segments
           __panelId__: "9"
           dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}&var-segment={{ urlquery .Labels.segment }}
-          description: One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
           summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the {{ if eq .Labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate is higher than usual.'
         labels:
@@ -1115,7 +1117,7 @@ groups:
           __dashboardUid__: bot-feedback
           __panelId__: "15"
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: A high percentage of the feedback ratings for the bot's responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate is higher than usual.'
         labels:
@@ -1141,7 +1143,8 @@ groups:
                 / (sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100) > 0.4
                 unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="negative_feedback"}[1d]) == 0
                 or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="negative_feedback"}) > 0.34
-                and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}[1h])
+                and on (cluster, namespace, job, bot, channel) (last_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}[1h])
+                or max without (cluster) (ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1186,7 +1189,7 @@ groups:
           __dashboardUid__: bot-feedback
           __panelId__: "15"
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down).{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 40%).'
         labels:
@@ -1216,7 +1219,8 @@ groups:
                 sum by (cluster, namespace, job, bot, channel) (delta(bot_csat_points[7d]) unless on (cluster, namespace, job, bot, channel) resets(bot_csat_score_count[7d]) > 0
                 or increase(bot_csat_score_sum[7d]))
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50)
-                < (3.6 * group by (cluster, namespace, job, bot, channel) (last_over_time(ALERTS{alertname="BotCSATLow",alertstate="firing"}[1h]))
+                < (3.6 * group by (cluster, namespace, job, bot, channel) (last_over_time(ALERTS{alertname="BotCSATLow",alertstate="firing"}[1h])
+                or max without (cluster) (ALERTS{alertname="BotCSATLow",alertstate="firing"} unless on (cluster) bot_exporter_ready))
                 or 3.5 * group by (cluster, namespace, job, bot, channel) (bot_csat_score_count)
                 unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="csat"}[1d]) == 0)
               instant: true
@@ -1263,7 +1267,7 @@ groups:
           __dashboardUid__: bot-satisfaction
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: In the last 7 days, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'In the last 7 days, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating is {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 (threshold 3.5).'
         labels:
@@ -1328,7 +1332,7 @@ groups:
           __dashboardUid__: bot-satisfaction
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: The average rating in customer satisfaction (CSAT) surveys is lower than usual.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating is lower than usual.'
         labels:
@@ -1400,7 +1404,7 @@ groups:
           __dashboardUid__: bot-satisfaction
           __panelId__: "15"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: In the last day, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} answered {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'In the last day, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} answered {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATResponseCollapsed.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the survey response rate fell to {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is less than 50% of its earlier value.'
         labels:
@@ -1475,7 +1479,7 @@ groups:
           __dashboardUid__: bot-traffic
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 8 minutes or more, although it usually gets at least {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at such a time.'
         labels:
@@ -1546,7 +1550,7 @@ groups:
           __dashboardUid__: bot-traffic
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 50 minutes or more, although it usually gets at least {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at such a time.'
         labels:
@@ -1617,7 +1621,7 @@ groups:
           __dashboardUid__: bot-traffic
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 3 hours or more, although it usually gets at least {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at such a time.'
         labels:
@@ -1687,7 +1691,7 @@ groups:
           __dashboardUid__: bot-traffic
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 3 days or more, although it got messages on {{ with .Values.B }}{{ .Value }}{{ end }} of the same weekdays a week earlier.'
         labels:
@@ -1758,7 +1762,7 @@ groups:
           __dashboardUid__: bot-llm
           __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: A high percentage of the bot's LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'A high percentage of the bot''s LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate is higher than usual.'
         labels:
@@ -1786,7 +1790,8 @@ groups:
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50) > 0.1)
                 unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="llm_errors"}[6h]) == 0
                 or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="llm_errors"}) > 0.085
-                and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
+                and on (cluster, namespace, job, bot, channel) (last_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
+                or max without (cluster) (ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1831,7 +1836,7 @@ groups:
           __dashboardUid__: bot-llm
           __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: A high percentage of the bot's LLM calls fail.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'A high percentage of the bot''s LLM calls fail.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 10%).'
         labels:
@@ -1904,7 +1909,7 @@ groups:
           __dashboardUid__: bot-llm
           __panelId__: "21"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'The threshold for bot {{ .Labels.bot }} on {{ .Labels.channel }} is 2 times the usual cost, plus 5 {{ .Labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week''s cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}'
+          description: 'The threshold for bot {{ .Labels.bot }} on {{ .Labels.channel }} is 2 times the usual cost, plus 5 {{ .Labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week''s cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelCostHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: LLM calls cost {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} {{ .Labels.currency }} in the last day, more than 2 times the usual cost.'
         labels:
@@ -1974,7 +1979,7 @@ groups:
           __dashboardUid__: bot-llm
           __panelId__: "36"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
           summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate is higher than usual.'
         labels:
@@ -2000,7 +2005,8 @@ groups:
                 / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) >= 40) > 0.2
                 unless on (cluster, namespace, job, bot, channel, tool) last_over_time(bot_threshold_applies{kpi="tool_errors"}[1h]) == 0
                 or max by (cluster, namespace, job, bot, channel, tool) (bot_recent_rate{kpi="tool_errors"}) > 0.17
-                and on (cluster, namespace, job, bot, channel, tool) last_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
+                and on (cluster, namespace, job, bot, channel, tool) (last_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
+                or max without (cluster) (ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2045,7 +2051,7 @@ groups:
           __dashboardUid__: bot-llm
           __panelId__: "36"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: A high percentage of the calls to one tool fail.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'A high percentage of the calls to one tool fail.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
           summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 20%).'
         labels:
@@ -2123,7 +2129,7 @@ groups:
           __dashboardUid__: bot-quality
           __panelId__: "10"
           dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: In the last hour, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'In the last hour, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the guardrail block rate rose to {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, more than 2 times the rate of the previous week.'
         labels:
@@ -2189,7 +2195,7 @@ groups:
           __dashboardUid__: bot-quality
           __panelId__: "17"
           dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: An evaluator (a person or program that scores the bot's responses) gives clearly different scores than before. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses changed, or the evaluator now scores them differently.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'An evaluator (a person or program that scores the bot''s responses) gives clearly different scores than before. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses changed, or the evaluator now scores them differently.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
           summary: 'Evaluator {{ .Labels.evaluator }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average score is higher or lower than usual.'
         labels:
@@ -2262,7 +2268,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of events.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of events.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p90 event delay was {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last 15 minutes (threshold 15 minutes).'
         labels:
@@ -2329,7 +2335,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "8"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: Messages are arriving on the NATS stream of job {{ .Labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Messages are arriving on the NATS stream of job {{ .Labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsAllRejected.md
           summary: 'Job {{ .Labels.job }}: the exporter rejected all {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages in the last 10 minutes, so no events are being counted.'
         labels:
@@ -2397,7 +2403,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "8"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
           summary: 'Job {{ .Labels.job }}, {{ with index .Labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 30 minutes (threshold 10%).'
         labels:
@@ -2462,7 +2468,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "9"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: The events in the deleted messages cannot be counted, so the KPIs of job {{ .Labels.job }} for this period will stay too low.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The events in the deleted messages cannot be counted, so the KPIs of job {{ .Labels.job }} for this period will stay too low.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
           summary: 'Job {{ .Labels.job }}: the NATS stream deleted messages before the exporter read them ({{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour).'
         labels:
@@ -2526,7 +2532,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "9"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: The events in the deleted messages cannot be counted, so the KPIs of job {{ .Labels.job }} for this period will stay too low.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The events in the deleted messages cannot be counted, so the KPIs of job {{ .Labels.job }} for this period will stay too low.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
           summary: 'Job {{ .Labels.job }}: the NATS stream deleted messages before the exporter read them ({{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour).'
         labels:
@@ -2590,7 +2596,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "37"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: The number of updates to {{ .Labels.metric }} that were counted under {{ .Labels.label }}="__other__" in the last day is {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }}. Totals are still exact, but breakdowns by this label do not show the newest values.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The number of updates to {{ .Labels.metric }} that were counted under {{ .Labels.label }}="__other__" in the last day is {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }}. Totals are still exact, but breakdowns by this label do not show the newest values.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
           summary: 'Job {{ .Labels.job }}: label {{ .Labels.label }} of {{ .Labels.metric }} has reached its cardinality limit, so new values are counted as __other__.'
         labels:
@@ -2662,7 +2668,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "3"
           dashboard_url: http://localhost:3000/d/bot-exporter
-          description: Prometheus is getting no metrics from any exporter{{ if index .Labels "job" }} of job {{ index .Labels "job" }}{{ end }}. The exporters may be down, restarting repeatedly or unreachable.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Prometheus is getting no metrics from any exporter{{ if index .Labels "job" }} of job {{ index .Labels "job" }}{{ end }}. The exporters may be down, restarting repeatedly or unreachable.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterDown.md
           summary: 'Prometheus cannot scrape any exporter{{ if index .Labels "job" }} of job {{ index .Labels "job" }}{{ end }}: KPIs are missing, and KPI alerts cannot fire.'
         labels:
@@ -2726,7 +2732,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "3"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: Every exporter of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Every exporter of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterNotReady.md
           summary: 'No exporter of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} has been ready for 10 minutes: KPIs are missing or not updating.'
         labels:
@@ -2795,7 +2801,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "56"
           dashboard_url: http://localhost:3000/d/bot-exporter
-          description: Either Prometheus cannot scrape the receiver of job {{ .Labels.job }}, or the receiver is failing to store any events in NATS.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Either Prometheus cannot scrape the receiver of job {{ .Labels.job }}, or the receiver is failing to store any events in NATS.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
           summary: 'The receiver of job {{ .Labels.job }} is not accepting events: events that bots send over HTTP are missing from the KPIs.'
         labels:
@@ -2859,7 +2865,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "56"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space and restart the exporter.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space and restart the exporter.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
           summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: the embedded NATS server has used {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of its storage, and rejects new events when it is full.'
         labels:
@@ -2928,7 +2934,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "22"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: The events of job {{ .Labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The events of job {{ .Labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionMissing.md
           summary: 'Job {{ .Labels.job }}: no exporter is ready for {{ with .Values.B }}{{ .Value }}{{ end }} of its partitions, so KPIs are too low.'
         labels:
@@ -2998,7 +3004,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "22"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: The exporters of job {{ .Labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The exporters of job {{ .Labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionsMixed.md
           summary: 'Job {{ .Labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.'
         labels:
@@ -3062,7 +3068,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "22"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: Each event is still counted once, but a user or chat with events in two partitions is counted twice. Either the subject mappings of the NATS servers do not match --partition, or an event's subject contains the wrong bot or channel.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Each event is still counted once, but a user or chat with events in two partitions is counted twice. Either the subject mappings of the NATS servers do not match --partition, or an event''s subject contains the wrong bot or channel.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMisplaced.md
           summary: 'Job {{ .Labels.job }}: events arrived in the wrong partition (about {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour), so users may be counted twice.'
         labels:
@@ -3129,7 +3135,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "3"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: Job {{ .Labels.job }} has {{ with .Values.B }}{{ .Value }}{{ end }} targets that appear to count the same stream. To count each event once, add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Job {{ .Labels.job }} has {{ with .Values.B }}{{ .Value }}{{ end }} targets that appear to count the same stream. To count each event once, add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedTwice.md
           summary: 'Job {{ .Labels.job }}: dashboards and alerts are adding up {{ with .Values.B }}{{ .Value }}{{ end }} replicas, so KPIs are too high.'
         labels:
@@ -3195,7 +3201,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "57"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: In the last day, exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'In the last day, exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedAnew.md
           summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} lost its saved counters and recounted the stream: totals that span the restart may be far too high.'
         labels:
@@ -3259,7 +3265,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "7"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: The stream differs from the checkpoint (the saved counters and stream position) in the field "{{ .Labels.field }}". The exporter serves no KPIs until you resolve the mismatch as described in the runbook.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The stream differs from the checkpoint (the saved counters and stream position) in the field "{{ .Labels.field }}". The exporter serves no KPIs until you resolve the mismatch as described in the runbook.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamIdentityBroken.md
           summary: 'Job {{ .Labels.job }}: the NATS stream does not match the exporter''s checkpoint, so the exporter has stopped counting events.'
         labels:
@@ -3323,7 +3329,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "9"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: The usual cause is a power failure. The number includes only messages that the exporter had already counted, and they remain in the KPIs. An unknown number of unread messages may also be lost, and their events will never be counted.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The usual cause is a power failure. The number includes only messages that the exporter had already counted, and they remain in the KPIs. An unknown number of unread messages may also be lost, and their events will never be counted.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerLostMessages.md
           summary: 'Job {{ .Labels.job }}: the NATS server lost its newest messages (about {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour), so KPIs may be too low.'
         labels:
@@ -3389,7 +3395,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "11"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: The exporter has not yet processed all messages in the stream. The threshold is a backlog of 10000 messages, or any backlog if the exporter has made no progress for 15 minutes.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The exporter has not yet processed all messages in the stream. The threshold is a backlog of 10000 messages, or any backlog if the exporter has made no progress for 15 minutes.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterLagging.md
           summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} is behind the NATS stream (message backlog {{ with .Values.B }}{{ .Value | humanize }}{{ end }}): KPIs are out of date.'
         labels:
@@ -3453,7 +3459,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "57"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: The exporter is not saving its counters to disk. After a crash, it would have to reprocess all messages since the last checkpoint. That works only if the stream still contains those messages.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The exporter is not saving its counters to disk. After a crash, it would have to reprocess all messages since the last checkpoint. That works only if the stream still contains those messages.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCheckpointStale.md
           summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: the last checkpoint is {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} old (threshold 5 minutes).'
         labels:
@@ -3520,7 +3526,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "55"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: Replicas of job {{ .Labels.job }} had different states after processing stream message {{ with .Values.B }}{{ .Value }}{{ end }}. Their states should be identical, because they use the same stream, configuration and pseudonymization key.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'Replicas of job {{ .Labels.job }} had different states after processing stream message {{ with .Values.B }}{{ .Value }}{{ end }}. Their states should be identical, because they use the same stream, configuration and pseudonymization key.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReplicasDiverged.md
           summary: 'Job {{ .Labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.'
         labels:
@@ -3584,7 +3590,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "57"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: The exporter could not read or apply its configuration file, and is still using the previous configuration. Fix the file before the exporter restarts.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The exporter could not read or apply its configuration file, and is still using the previous configuration. Fix the file before the exporter restarts.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotConfigReloadFailed.md
           summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} failed to reload its configuration file: the next restart may fail.'
         labels:
@@ -3648,7 +3654,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "46"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: One of the two clocks is wrong. The exporter uses the NATS server's timestamps to place events in time, so event times may be wrong.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'One of the two clocks is wrong. The exporter uses the NATS server''s timestamps to place events in time, so event times may be wrong.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
           summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: its clock and the NATS server''s clock differ by {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} (threshold 1 minute).'
         labels:
@@ -3712,7 +3718,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "46"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: NATS stored messages with future timestamps before its clock was corrected. Until real time reaches {{ with .Values.B }}{{ .Value | humanizeTimestamp }}{{ end }}, the exporter does not close chats, start a new day, or remove users from rolling windows. Message totals still update.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'NATS stored messages with future timestamps before its clock was corrected. Until real time reaches {{ with .Values.B }}{{ .Value | humanizeTimestamp }}{{ end }}, the exporter does not close chats, start a new day, or remove users from rolling windows. Message totals still update.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
           summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: no chats will close until {{ with .Values.B }}{{ .Value | humanizeTimestamp }}{{ end }}, because the NATS server''s clock was ahead.'
         labels:
@@ -3777,7 +3783,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "18"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: The exporter looks healthy, but there is a problem with the "{{ .Labels.setting }}" setting of its NATS stream. The runbook explains how to check this setting.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The exporter looks healthy, but there is a problem with the "{{ .Labels.setting }}" setting of its NATS stream. The runbook explains how to check this setting.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamUnread.md
           summary: 'Job {{ .Labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low or not updating.'
         labels:
@@ -3841,7 +3847,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "57"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other label values together as __other__.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other label values together as __other__.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
           summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: the KPI metrics use {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the series limit (threshold 90%).'
         labels:
@@ -3905,7 +3911,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "57"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'Prometheus probably scrapes only native histograms. Add always_scrape_classic_histograms: true to the scrape job. In Prometheus 2, the setting is scrape_classic_histograms.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}'
+          description: 'Prometheus probably scrapes only native histograms. Add always_scrape_classic_histograms: true to the scrape job. In Prometheus 2, the setting is scrape_classic_histograms.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
           summary: 'Job {{ .Labels.job }}: Prometheus stores no classic histograms, so BotSilent and other alerts cannot fire.'
         labels:
@@ -3970,7 +3976,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "61"
           dashboard_url: http://localhost:3000/d/bot-exporter
-          description: The receivers of job {{ .Labels.job }} have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span stream deletes these spans before they are processed, their chats are lost.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The receivers of job {{ .Labels.job }} have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span stream deletes these spans before they are processed, their chats are lost.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLagging.md
           summary: 'Job {{ .Labels.job }}: the oldest unprocessed span is {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} old (threshold 2 minutes), so chats from traces are counted late.'
         labels:
@@ -4037,7 +4043,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "62"
           dashboard_url: http://localhost:3000/d/bot-exporter
-          description: The receivers of job {{ .Labels.job }} lost messages from the span stream (about {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour). Each message can hold several spans. The KPIs for this period will stay too low.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
+          description: 'The receivers of job {{ .Labels.job }} lost messages from the span stream (about {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour). Each message can hold several spans. The KPIs for this period will stay too low.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLostSpans.md
           summary: 'Job {{ .Labels.job }}: accepted spans were lost, so chats from traces are missing from the KPIs.'
         labels:

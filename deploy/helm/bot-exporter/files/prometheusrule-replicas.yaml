@@ -11,7 +11,7 @@ spec:
       interval: 1m
       rules:
         # Fires if the chat handover rate is higher than usual, unless LLM errors explain it.
-        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
+        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
         - alert: BotHandoverRateHigh
           expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="up"}) >= 1
           keep_firing_for: 10m
@@ -21,7 +21,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
-            description: 'Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} chats had a handover since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the chat handover rate is higher than usual{{ end }}.'
         # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%.
@@ -43,7 +43,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&var-smoothing=1h&to=now
-            description: 'Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 30%).'
         # Fires if handovers have almost stopped, unless LLM errors explain it.
@@ -57,7 +57,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="down"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
-            description: 'Users have almost stopped asking for a human agent. The handover feature may be broken.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverFell{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'Users have almost stopped asking for a human agent. The handover feature may be broken.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverFell{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="down"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} chats had a handover since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}handovers have almost stopped{{ end }}.'
         # Fires if the p75 handover wait time in the last 1h is above 5m.
@@ -72,7 +72,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
-            description: 'Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ $value | humanizeDuration }} for about 25% of accepted handover requests.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverWaitLong{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ $value | humanizeDuration }} for about 25% of accepted handover requests.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverWaitLong{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p75 handover wait time was {{ $value | humanizeDuration }} in the last hour (threshold 5 minutes).'
         # Fires if a user has waited longer than 10m for a human agent.
@@ -92,7 +92,7 @@ spec:
             window: now
           annotations:
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&to=now
-            description: 'No human agent has accepted a handover request from bot {{ $labels.bot }} on {{ $labels.channel }} in the last 30 minutes, although human agents are usually on duty at this time.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverWaitLong{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'No human agent has accepted a handover request from bot {{ $labels.bot }} on {{ $labels.channel }} in the last 30 minutes, although human agents are usually on duty at this time.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverWaitLong{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: a user has been waiting {{ $value | humanizeDuration }} for a human agent (threshold 10 minutes).'
         # Fires if the missed handover rate in the last 1d is above 50%.
@@ -119,7 +119,7 @@ spec:
             window: 1d
           annotations:
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
-            description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverUnanswered{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverUnanswered{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverUnanswered.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the missed handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day (threshold 50%).'
     - name: bot-chats.alerts
@@ -141,7 +141,7 @@ spec:
             window: 10m
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
-            description: 'In the last 10 minutes, users started new chats, but the bot did not respond to any message. The threshold is 20 user messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotSilent{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'In the last 10 minutes, users started new chats, but the bot did not respond to any message. The threshold is 20 user messages.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotSilent{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 10 minutes, although users sent {{ $value | printf "%.0f" }} messages.'
         # Fires if the bot has not responded for 45m.
@@ -160,7 +160,7 @@ spec:
             window: 45m
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=45m&to=now
-            description: 'In the last 45 minutes, users started new chats, but the bot did not respond to any message. The threshold is 15 user messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotSilent{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'In the last 45 minutes, users started new chats, but the bot did not respond to any message. The threshold is 15 user messages.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotSilent{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 45 minutes, although users sent {{ $value | printf "%.0f" }} messages.'
         # Fires if the bot has not responded for 1d.
@@ -179,7 +179,7 @@ spec:
             window: 1d
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
-            description: 'In the last day, users started new chats, but the bot did not respond to any message. The threshold is 5 user messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotSilent{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'In the last day, users started new chats, but the bot did not respond to any message. The threshold is 5 user messages.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotSilent{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 1 day, although users sent {{ $value | printf "%.0f" }} messages.'
         # Fires if the p90 response time in the last 10m is above 10s.
@@ -194,11 +194,11 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
-            description: 'Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ $value | humanizeDuration }} for about 10% of responses.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotAnswersSlow{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ $value | humanizeDuration }} for about 10% of responses.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotAnswersSlow{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 response time was {{ $value | humanizeDuration }} in the last 10 minutes (threshold 10 seconds).'
         # Fires if the fallback rate is higher than usual, unless LLM errors explain it.
-        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
+        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
         - alert: BotFallbackRateHigh
           expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="fallback"}) >= 1
           keep_firing_for: 10m
@@ -208,7 +208,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
-            description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotFallbackRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotFallbackRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} bot messages were fallbacks since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the fallback rate is higher than usual{{ end }}.'
         # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, and keeps firing until its recent value is below 17%.
@@ -219,7 +219,10 @@ spec:
             / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[1h]))) >= 100) > 0.2
             unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="fallback"}[1h]) == 0
             or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="fallback"}) > 0.17
-            and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}[1h])
+            and on (cluster, namespace, job, bot, channel) (
+              last_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}[1h])
+              or max without (cluster) (ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready)
+            )
           for: 10m
           keep_firing_for: 10m
           labels:
@@ -228,11 +231,11 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
-            description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotFallbackRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotFallbackRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 20%).'
         # Fires if the abandonment rate is higher than usual, unless LLM errors explain it.
-        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
+        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
         - alert: BotChatsAbandoned
           expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="abandonment"}) >= 1
           keep_firing_for: 10m
@@ -242,7 +245,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
-            description: 'A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotChatsAbandoned{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotChatsAbandoned{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} engaged chats were abandoned since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the abandonment rate is higher than usual{{ end }}.'
         # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and keeps firing until its recent value is below 25.5%.
@@ -253,7 +256,10 @@ spec:
             / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h]))) >= 60) > 0.3
             unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="abandonment"}[6h]) == 0
             or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="abandonment"}) > 0.255
-            and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}[1h])
+            and on (cluster, namespace, job, bot, channel) (
+              last_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}[1h])
+              or max without (cluster) (ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready)
+            )
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -262,14 +268,14 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-12h&var-smoothing=6h&to=now
-            description: 'A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotChatsAbandoned{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotChatsAbandoned{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 30%).'
     - name: bot-segments.alerts
       interval: 1m
       rules:
         # Fires if a segment's escalation or abandonment rate is higher than usual, unless an incident of the whole bot explains it.
-        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
+        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
         - alert: BotSegmentUnhealthy
           expr: max by (cluster, namespace, job, bot, channel, segment, outcome) (bot_baseline_deviation{kpi="segment_outcome"}) >= 1
           keep_firing_for: 10m
@@ -279,14 +285,14 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&var-segment={{ urlquery $labels.segment }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,segment=%q,outcome=%q,kpi="segment_outcome"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
-            description: 'One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotSegmentUnhealthy{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match `^[\w.-]+$` $labels.segment }} --segment={{ $labels.segment }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotSegmentUnhealthy{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match `^[\w.-]+$` $labels.segment }} --segment={{ $labels.segment }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,segment=%q,outcome=%q,kpi="segment_outcome"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome }}Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} engaged chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the {{ if eq $labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate is higher than usual{{ end }}.'
     - name: bot-feedback.alerts
       interval: 1m
       rules:
         # Fires if the negative feedback rate is higher than usual, unless LLM errors explain it.
-        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
+        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
         - alert: BotNegativeFeedbackHigh
           expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="negative_feedback"}) >= 1
           keep_firing_for: 10m
@@ -296,7 +302,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
-            description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotNegativeFeedbackHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotNegativeFeedbackHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} feedback ratings were negative since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the negative feedback rate is higher than usual{{ end }}.'
         # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, and keeps firing until its recent value is below 34%.
@@ -307,7 +313,10 @@ spec:
             / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d]))) >= 100) > 0.4
             unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="negative_feedback"}[1d]) == 0
             or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="negative_feedback"}) > 0.34
-            and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}[1h])
+            and on (cluster, namespace, job, bot, channel) (
+              last_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}[1h])
+              or max without (cluster) (ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready)
+            )
           for: 30m
           keep_firing_for: 10m
           labels:
@@ -316,7 +325,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
-            description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down).{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotNegativeFeedbackHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down).{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotNegativeFeedbackHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 40%).'
     - name: bot-satisfaction.alerts
@@ -333,7 +342,10 @@ spec:
             )
             / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d]))) >= 50)
             < (
-              3.6 * group by (cluster, namespace, job, bot, channel) (last_over_time(ALERTS{alertname="BotCSATLow",alertstate="firing"}[1h]))
+              3.6 * group by (cluster, namespace, job, bot, channel) (
+                last_over_time(ALERTS{alertname="BotCSATLow",alertstate="firing"}[1h])
+                or max without (cluster) (ALERTS{alertname="BotCSATLow",alertstate="firing"} unless on (cluster) bot_exporter_ready)
+              )
               or 3.5 * group by (cluster, namespace, job, bot, channel) (bot_csat_score_count)
               unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="csat"}[1d]) == 0
             )
@@ -344,11 +356,11 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-14d&var-smoothing=7d&to=now
-            description: 'In the last 7 days, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotCSATLow{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'In the last 7 days, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotCSATLow{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5 (threshold 3.5).'
         # Fires if the average CSAT rating is lower than usual, unless LLM errors explain it.
-        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
+        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
         - alert: BotCSATDropped
           expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="csat"}) >= 1
           keep_firing_for: 10m
@@ -358,7 +370,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
-            description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotCSATDropped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotCSATDropped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} CSAT ratings averaged {{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s})) / sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.2f" }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s})) / sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.2f" }} is usual{{ else }}the average CSAT rating is lower than usual{{ end }}.'
         # Fires if the survey response rate in the last 1d is below 50% of the rate in the 7d before.
@@ -377,7 +389,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
-            description: 'In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} answered {{ $value | printf "%.2g" | humanizePercentage }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotCSATResponseCollapsed{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} answered {{ $value | printf "%.2g" | humanizePercentage }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotCSATResponseCollapsed{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATResponseCollapsed.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the survey response rate fell to {{ $value | printf "%.2g" | humanizePercentage }}, which is less than 50% of its earlier value.'
     - name: bot-traffic.alerts
@@ -399,7 +411,7 @@ spec:
             window: 8m
           annotations:
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
-            description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotTrafficStopped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotTrafficStopped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 8 minutes or more, although it usually gets at least {{ $value | printf "%.0f" }} per hour at such a time.'
         # Fires if there were no user messages for 50m at a time that usually has some, and keeps firing until they return.
@@ -418,7 +430,7 @@ spec:
             window: 50m
           annotations:
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=50m&to=now
-            description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotTrafficStopped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotTrafficStopped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 50 minutes or more, although it usually gets at least {{ $value | printf "%.0f" }} per hour at such a time.'
         # Fires if there were no user messages for 3h at a time that usually has some, and keeps firing until they return.
@@ -437,7 +449,7 @@ spec:
             window: 3h
           annotations:
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-6h&var-smoothing=3h&to=now
-            description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotTrafficStopped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotTrafficStopped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 hours or more, although it usually gets at least {{ $value | printf "%.0f" }} per hour at such a time.'
         # Fires if there were no user messages for 3d at a time that usually has some, and keeps firing until they return.
@@ -459,14 +471,14 @@ spec:
             window: 3d
           annotations:
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-6d&var-smoothing=3d&to=now
-            description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotTrafficStopped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotTrafficStopped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 days or more, although it got messages on {{ $value }} of the same weekdays a week earlier.'
     - name: bot-llm.alerts
       interval: 1m
       rules:
         # Fires if the LLM error rate is higher than usual.
-        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
+        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
         - alert: BotModelErrorsHigh
           expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_errors"}) >= 1
           keep_firing_for: 10m
@@ -476,7 +488,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
-            description: 'A high percentage of the bot''s LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h]))) - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h] offset 1d))) or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h])))) > 0)` $subject | query }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find the cause, run: bot-exporter why BotModelErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the bot''s LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h]))) - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h] offset 1d))) or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h])))) > 0)` $subject | query }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find the cause, run: bot-exporter why BotModelErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} LLM calls failed since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the LLM error rate is higher than usual{{ end }}.'
         # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and keeps firing until its recent value is below 8.5%.
@@ -491,7 +503,10 @@ spec:
             )
             unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="llm_errors"}[6h]) == 0
             or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="llm_errors"}) > 0.085
-            and on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
+            and on (cluster, namespace, job, bot, channel) (
+              last_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
+              or max without (cluster) (ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready)
+            )
           for: 5m
           keep_firing_for: 10m
           labels:
@@ -500,7 +515,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-6h&var-smoothing=15m&to=now
-            description: 'A high percentage of the bot''s LLM calls fail.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m]))) - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m] offset 1d))) or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))) > 0)` $subject | query }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find the cause, run: bot-exporter why BotModelErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the bot''s LLM calls fail.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m]))) - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m] offset 1d))) or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))) > 0)` $subject | query }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find the cause, run: bot-exporter why BotModelErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 10%).'
         # Fires if the LLM cost in the last 1d is unusually high.
@@ -522,14 +537,14 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
-            description: 'The threshold for bot {{ $labels.bot }} on {{ $labels.channel }} is 2 times the usual cost, plus 5 {{ $labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week''s cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d]))) - (sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d] offset 1d))) or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d])))) > 0)` $subject | query }}{{ with . | first | label "model" }} Compared with yesterday, the cost increased most for the model "{{ . }}".{{ end }}{{ end }} To find the cause, run: bot-exporter why BotModelCostHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'The threshold for bot {{ $labels.bot }} on {{ $labels.channel }} is 2 times the usual cost, plus 5 {{ $labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week''s cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d]))) - (sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d] offset 1d))) or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d])))) > 0)` $subject | query }}{{ with . | first | label "model" }} Compared with yesterday, the cost increased most for the model "{{ . }}".{{ end }}{{ end }} To find the cause, run: bot-exporter why BotModelCostHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelCostHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: LLM calls cost {{ $value | printf "%.2f" }} {{ $labels.currency }} in the last day, more than 2 times the usual cost.'
     - name: bot-tools.alerts
       interval: 1m
       rules:
         # Fires if the tool error rate is higher than usual.
-        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
+        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
         - alert: BotToolErrorsHigh
           expr: max by (cluster, namespace, job, bot, channel, tool) (bot_baseline_deviation{kpi="tool_errors"}) >= 1
           keep_firing_for: 10m
@@ -539,7 +554,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
-            description: 'A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotToolErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotToolErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool }}Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} calls failed since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the tool error rate is higher than usual{{ end }}.'
         # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and keeps firing until its recent value is below 17%.
@@ -550,7 +565,10 @@ spec:
             / (sum by (cluster, namespace, job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[1h]))) >= 40) > 0.2
             unless on (cluster, namespace, job, bot, channel, tool) last_over_time(bot_threshold_applies{kpi="tool_errors"}[1h]) == 0
             or max by (cluster, namespace, job, bot, channel, tool) (bot_recent_rate{kpi="tool_errors"}) > 0.17
-            and on (cluster, namespace, job, bot, channel, tool) last_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
+            and on (cluster, namespace, job, bot, channel, tool) (
+              last_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
+              or max without (cluster) (ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready)
+            )
           for: 10m
           keep_firing_for: 10m
           labels:
@@ -559,7 +577,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
-            description: 'A high percentage of the calls to one tool fail.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotToolErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the calls to one tool fail.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotToolErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
             summary: 'Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 20%).'
     - name: bot-quality.alerts
@@ -587,11 +605,11 @@ spec:
             window: last week
           annotations:
             dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
-            description: 'In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotBlocksAboveLastWeek{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotBlocksAboveLastWeek{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the guardrail block rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 2 times the rate of the previous week.'
         # Fires if the average score is higher or lower than usual, unless LLM errors explain it.
-        # The gauge is at least 1 from when chance and a bad day cannot explain that, until a recovery or for three weeks.
+        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
         - alert: BotEvaluationScoreDropped
           expr: max by (cluster, namespace, job, bot, channel, evaluator) (bot_baseline_deviation{kpi="evaluation_score"}) >= 1
           keep_firing_for: 10m
@@ -601,7 +619,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
-            description: 'An evaluator (a person or program that scores the bot''s responses) gives clearly different scores than before. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses changed, or the evaluator now scores them differently.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotEvaluationScoreDropped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'An evaluator (a person or program that scores the bot''s responses) gives clearly different scores than before. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses changed, or the evaluator now scores them differently.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotEvaluationScoreDropped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator }}Evaluator {{ $labels.evaluator }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} scores averaged {{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s})) / sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.2f" }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s})) / sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.2f" }} is usual{{ else }}the average score is higher or lower than usual{{ end }}.'
     - name: bot-stream.alerts
@@ -619,7 +637,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
-            description: Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ $value | humanizeDuration }} for about 10% of events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ $value | humanizeDuration }} for about 10% of events.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 event delay was {{ $value | humanizeDuration }} in the last 15 minutes (threshold 15 minutes).'
         # Fires if the exporter rejected more than 20 messages in the last 10m and counted no events.
@@ -634,7 +652,7 @@ spec:
             severity: critical
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: Messages are arriving on the NATS stream of job {{ $labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'Messages are arriving on the NATS stream of job {{ $labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsAllRejected.md
             summary: 'Job {{ $labels.job }}: the exporter rejected all {{ $value | printf "%.0f" }} messages in the last 10 minutes, so no events are being counted.'
         # Fires if the rejection rate in the last 30m is above 10%.
@@ -655,7 +673,7 @@ spec:
             window: 30m
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&var-smoothing=30m&to=now
-            description: In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
             summary: 'Job {{ $labels.job }}, {{ with index $labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes (threshold 10%).'
         # Fires if the number of messages lost in the last 1h is above 100.
@@ -666,7 +684,7 @@ spec:
             severity: critical
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
             summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
         # Fires if the number of messages lost in the last 1h is above 0, but not above 100.
@@ -677,7 +695,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
             summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
         # Fires if label values were replaced by `__other__` more than 0 times in the last 1d.
@@ -688,7 +706,7 @@ spec:
             severity: info
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: The number of updates to {{ $labels.metric }} that were counted under {{ $labels.label }}="__other__" in the last day is {{ $value | printf "%.0f" }}. Totals are still exact, but breakdowns by this label do not show the newest values.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'The number of updates to {{ $labels.metric }} that were counted under {{ $labels.label }}="__other__" in the last day is {{ $value | printf "%.0f" }}. Totals are still exact, but breakdowns by this label do not show the newest values.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
             summary: 'Job {{ $labels.job }}: label {{ $labels.label }} of {{ $labels.metric }} has reached its cardinality limit, so new values are counted as __other__.'
     - name: bot-exporter.rules
@@ -713,7 +731,7 @@ spec:
             severity: critical
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
-            description: Prometheus is getting no metrics from any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}. The exporters may be down, restarting repeatedly or unreachable.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'Prometheus is getting no metrics from any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}. The exporters may be down, restarting repeatedly or unreachable.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterDown.md
             summary: 'Prometheus cannot scrape any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}: KPIs are missing, and KPI alerts cannot fire.'
         # Fires if none of a job's exporters is ready.
@@ -725,7 +743,7 @@ spec:
             severity: critical
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: Every exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'Every exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterNotReady.md
             summary: 'No exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} has been ready for 10 minutes: KPIs are missing or not updating.'
         # Fires if none of a job's standalone receivers could be scraped for most of the last 10m.
@@ -742,7 +760,7 @@ spec:
             severity: critical
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
-            description: Either Prometheus cannot scrape the receiver of job {{ $labels.job }}, or the receiver is failing to store any events in NATS.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'Either Prometheus cannot scrape the receiver of job {{ $labels.job }}, or the receiver is failing to store any events in NATS.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
             summary: 'The receiver of job {{ $labels.job }} is not accepting events: events that bots send over HTTP are missing from the KPIs.'
         # Fires if the embedded NATS server has used more than 80% of its storage.
@@ -755,7 +773,7 @@ spec:
             state: low_storage
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space and restart the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space and restart the exporter.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the embedded NATS server has used {{ $value | printf "%.2g" | humanizePercentage }} of its storage, and rejects new events when it is full.'
         # Fires if at least one of the configured partitions has no ready exporter.
@@ -775,7 +793,7 @@ spec:
             severity: critical
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: The events of job {{ $labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'The events of job {{ $labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionMissing.md
             summary: 'Job {{ $labels.job }}: no exporter is ready for {{ $value }} of its partitions, so KPIs are too low.'
         # Fires if the exporters of a job report different numbers of partitions.
@@ -795,7 +813,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: The exporters of job {{ $labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'The exporters of job {{ $labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionsMixed.md
             summary: 'Job {{ $labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.'
         # Fires if more than 0 events arrived in the wrong partition in the last 1h.
@@ -806,7 +824,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: Each event is still counted once, but a user or chat with events in two partitions is counted twice. Either the subject mappings of the NATS servers do not match --partition, or an event's subject contains the wrong bot or channel.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'Each event is still counted once, but a user or chat with events in two partitions is counted twice. Either the subject mappings of the NATS servers do not match --partition, or an event''s subject contains the wrong bot or channel.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMisplaced.md
             summary: 'Job {{ $labels.job }}: events arrived in the wrong partition (about {{ $value | printf "%.0f" }} in the last hour), so users may be counted twice.'
         # Fires if targets of one installation and partition have the same first event, or differ only in `instance` and `pod`.
@@ -818,7 +836,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: Job {{ $labels.job }} has {{ $value }} targets that appear to count the same stream. To count each event once, add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'Job {{ $labels.job }} has {{ $value }} targets that appear to count the same stream. To count each event once, add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedTwice.md
             summary: 'Job {{ $labels.job }}: dashboards and alerts are adding up {{ $value }} replicas, so KPIs are too high.'
         # Fires if the timestamp of the first event that an exporter counted changed in the last 1d.
@@ -831,7 +849,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: In the last day, exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'In the last day, exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedAnew.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} lost its saved counters and recounted the stream: totals that span the restart may be far too high.'
         # Fires if an exporter reports that the NATS stream no longer matches its saved position.
@@ -843,7 +861,7 @@ spec:
             severity: critical
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: The stream differs from the checkpoint (the saved counters and stream position) in the field "{{ $labels.field }}". The exporter serves no KPIs until you resolve the mismatch as described in the runbook.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'The stream differs from the checkpoint (the saved counters and stream position) in the field "{{ $labels.field }}". The exporter serves no KPIs until you resolve the mismatch as described in the runbook.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamIdentityBroken.md
             summary: 'Job {{ $labels.job }}: the NATS stream does not match the exporter''s checkpoint, so the exporter has stopped counting events.'
         # Fires if NATS lost more than 0 messages in the last 1h.
@@ -854,7 +872,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: The usual cause is a power failure. The number includes only messages that the exporter had already counted, and they remain in the KPIs. An unknown number of unread messages may also be lost, and their events will never be counted.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'The usual cause is a power failure. The number includes only messages that the exporter had already counted, and they remain in the KPIs. An unknown number of unread messages may also be lost, and their events will never be counted.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerLostMessages.md
             summary: 'Job {{ $labels.job }}: the NATS server lost its newest messages (about {{ $value | printf "%.0f" }} in the last hour), so KPIs may be too low.'
         # Fires if the backlog is above 10000 messages.
@@ -868,7 +886,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: The exporter has not yet processed all messages in the stream. The threshold is a backlog of 10000 messages, or any backlog if the exporter has made no progress for 15 minutes.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'The exporter has not yet processed all messages in the stream. The threshold is a backlog of 10000 messages, or any backlog if the exporter has made no progress for 15 minutes.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterLagging.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is behind the NATS stream (message backlog {{ $value | humanize }}): KPIs are out of date.'
         # Fires if the exporter last saved its counters to disk more than 5m ago.
@@ -880,7 +898,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: The exporter is not saving its counters to disk. After a crash, it would have to reprocess all messages since the last checkpoint. That works only if the stream still contains those messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'The exporter is not saving its counters to disk. After a crash, it would have to reprocess all messages since the last checkpoint. That works only if the stream still contains those messages.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCheckpointStale.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the last checkpoint is {{ $value | humanizeDuration }} old (threshold 5 minutes).'
         # Fires if replicas report different hashes of their state at the same position in the stream.
@@ -898,7 +916,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: Replicas of job {{ $labels.job }} had different states after processing stream message {{ $value }}. Their states should be identical, because they use the same stream, configuration and pseudonymization key.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'Replicas of job {{ $labels.job }} had different states after processing stream message {{ $value }}. Their states should be identical, because they use the same stream, configuration and pseudonymization key.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReplicasDiverged.md
             summary: 'Job {{ $labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.'
         # Fires if the last configuration reload failed.
@@ -910,7 +928,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: The exporter could not read or apply its configuration file, and is still using the previous configuration. Fix the file before the exporter restarts.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'The exporter could not read or apply its configuration file, and is still using the previous configuration. Fix the file before the exporter restarts.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotConfigReloadFailed.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} failed to reload its configuration file: the next restart may fail.'
         # Fires if the clocks of the NATS server and the exporter differ by more than 1m.
@@ -922,7 +940,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: One of the two clocks is wrong. The exporter uses the NATS server's timestamps to place events in time, so event times may be wrong.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'One of the two clocks is wrong. The exporter uses the NATS server''s timestamps to place events in time, so event times may be wrong.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: its clock and the NATS server''s clock differ by {{ $value | humanizeDuration }} (threshold 1 minute).'
         # Fires if the NATS server's clock was ahead and has been set back.
@@ -934,7 +952,7 @@ spec:
             state: stalled
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: NATS stored messages with future timestamps before its clock was corrected. Until real time reaches {{ $value | humanizeTimestamp }}, the exporter does not close chats, start a new day, or remove users from rolling windows. Message totals still update.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'NATS stored messages with future timestamps before its clock was corrected. Until real time reaches {{ $value | humanizeTimestamp }}, the exporter does not close chats, start a new day, or remove users from rolling windows. Message totals still update.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: no chats will close until {{ $value | humanizeTimestamp }}, because the NATS server''s clock was ahead.'
         # Fires if an exporter reports that the stream does not store the expected subjects, or fails to copy messages from another stream.
@@ -946,7 +964,7 @@ spec:
             severity: critical
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: The exporter looks healthy, but there is a problem with the "{{ $labels.setting }}" setting of its NATS stream. The runbook explains how to check this setting.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'The exporter looks healthy, but there is a problem with the "{{ $labels.setting }}" setting of its NATS stream. The runbook explains how to check this setting.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamUnread.md
             summary: 'Job {{ $labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low or not updating.'
         # Fires if the number of KPI series is above 90% of the limit in `limits.series`.
@@ -958,7 +976,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other label values together as __other__.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other label values together as __other__.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the KPI metrics use {{ $value | printf "%.2g" | humanizePercentage }} of the series limit (threshold 90%).'
         # Fires if Prometheus has the exporter's counters, but not the classic series of its histograms.
@@ -971,7 +989,7 @@ spec:
             state: no_classic_histograms
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: 'Prometheus probably scrapes only native histograms. Add always_scrape_classic_histograms: true to the scrape job. In Prometheus 2, the setting is scrape_classic_histograms.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}'
+            description: 'Prometheus probably scrapes only native histograms. Add always_scrape_classic_histograms: true to the scrape job. In Prometheus 2, the setting is scrape_classic_histograms.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
             summary: 'Job {{ $labels.job }}: Prometheus stores no classic histograms, so BotSilent and other alerts cannot fire.'
     - name: bot-exporter.alerts.2
@@ -986,7 +1004,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
-            description: The receivers of job {{ $labels.job }} have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span stream deletes these spans before they are processed, their chats are lost.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'The receivers of job {{ $labels.job }} have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span stream deletes these spans before they are processed, their chats are lost.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLagging.md
             summary: 'Job {{ $labels.job }}: the oldest unprocessed span is {{ $value | humanizeDuration }} old (threshold 2 minutes), so chats from traces are counted late.'
         # Fires if a job's receivers lost more than 0 spans in the last 1h.
@@ -1002,7 +1020,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
-            description: The receivers of job {{ $labels.job }} lost messages from the span stream (about {{ $value | printf "%.0f" }} in the last hour). Each message can hold several spans. The KPIs for this period will stay too low.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
+            description: 'The receivers of job {{ $labels.job }} lost messages from the span stream (about {{ $value | printf "%.0f" }} in the last hour). Each message can hold several spans. The KPIs for this period will stay too low.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLostSpans.md
             summary: 'Job {{ $labels.job }}: accepted spans were lost, so chats from traces are missing from the KPIs.'
     - name: bot-totals.rules.slow
