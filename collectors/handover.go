@@ -90,7 +90,7 @@ var (
 // HandoverBaseline observes a chat when it starts, and its handover at the first request, because the chat may close hours later.
 var HandoverBaseline = &Baseline{
 	Spec: baseline.Spec{
-		Name: "handover", Scale: baseline.Rate, Tests: []baseline.Test{baseline.Worse, baseline.Collapse}, Lags: true,
+		Name: "handover", Scale: baseline.Rate, Tests: []baseline.Test{baseline.Worse, baseline.Collapse}, Lags: true, Staffed: true,
 		Causes: llmOutage, Aftermath: time.Hour,
 		Threshold: baseline.Threshold{Value: 0.3, Window: 24 * time.Hour, Exempts: baseline.UsuallyNear},
 	},

@@ -44,7 +44,7 @@ var (
 // SegmentBaseline observes the outcomes of the engaged chats of each segment.
 var SegmentBaseline = &Baseline{
 	Spec: baseline.Spec{
-		Name: "segment_outcome", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.25, Spare: 6,
+		Name: "segment_outcome", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.25, Spare: 6, Staffed: true,
 		// A chat with a handover can close four hours after its last message.
 		Causes: []string{"llm_errors", "handover", "abandonment"}, Aftermath: 5 * time.Hour,
 	},

@@ -1,6 +1,9 @@
 package baseline
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 // The numbers in this package trade delay against false alarms, so run "make check-alerts" after you change one.
 const (
@@ -29,19 +32,27 @@ const (
 type usual struct {
 	value, variance, tolerance float64
 	floor                      float64 // the lowest rate that the profile can predict for the hour
+	opening                    float64 // see openingRate
 }
 
 // forecast holds the usual values for one day.
 type forecast struct {
 	known bool
 	hours [hoursPerDay]usual
+
+	from, until int64   // the hours that it was learned from
+	days        int     // with observations in that time
+	size        float64 // observations on the ordinary days among them
+	pilotDays   int     // the earlier days that it leaves out
+	launch      launchSize
 }
 
 // newForecast learns from past days what is usual on the day with the given number.
 func newForecast(scale Scale, past []day, number int64) *forecast {
 	var buffer [Days]lesson
-	days := lessonsOf(buffer[:0], scale, past)
-	ordinary := ordinaryDays(days)
+	lessons := lessonsOf(buffer[:0], scale, past)
+	days := withoutPilot(scale, lessons)
+	ordinary := ordinaryDays(comparableDays(scale, days))
 	var all sample
 	for _, d := range ordinary {
 		all.add(d.total)
@@ -53,17 +64,21 @@ func newForecast(scale Scale, past []day, number int64) *forecast {
 	daily := dailyRhythm(ordinary, all.rate())
 	noise := measureNoise(scale, ordinary, &daily)
 	sameWeekday := onWeekdayOf(days, number)
-	rates, doubts := weeklyRhythm(sameWeekday, &daily, noise)
+	rates, doubts := weeklyRhythm(days, number, &daily, noise)
 	swing := noise.swing
 	// A rate can jump when an office opens or closes, whereas ratings depend little on the time.
 	canJump := scale == Rate
-	if canJump && len(sameWeekday) == 0 {
+	isWorkingDay := isMidweek(number) && !slices.ContainsFunc(ordinary, func(l *lesson) bool { return isWeekend(*l) })
+	if canJump && len(sameWeekday) == 0 && !isWorkingDay {
 		swing = math.Hypot(swing, newWeekdaySwing)
 	}
 	// The usual rate is itself an estimate, and its error does not even out over a longer window.
 	swing = math.Sqrt(swing*swing + noise.dispersion/(all.size*variance(all.rate())))
 
-	f := &forecast{known: true}
+	f := &forecast{
+		known: true, from: days[0].number * hoursPerDay, days: len(days), size: all.size,
+		pilotDays: len(lessons) - len(days), launch: launchSizeAfter(scale, days),
+	}
 	unit := scale.Worst - scale.Best
 	for hour, rate := range &rates {
 		tolerance := max(raised(rate, badDay*swing)-rate, scale.minTolerance())
@@ -86,6 +101,7 @@ func newForecast(scale Scale, past []day, number int64) *forecast {
 			value:     scale.valueOf(rate),
 			variance:  square(unit) * noise.dispersion * variance(rate),
 			tolerance: math.Abs(unit) * max(tolerance, 0),
+			opening:   openingRate(days, number, hour, &rates),
 		}
 		if len(sameWeekday) > 0 { // otherwise, this may be a day on which the help desk is closed
 			low := func(hour int) float64 { return max(rates[wrap(hour)]-doubts[wrap(hour)], 0) }

@@ -25,8 +25,13 @@ func (p *Profile) at(hour int64) tally {
 }
 
 // latest returns the observations of the latest hour, and of the given time before that hour.
-func (p *Profile) latest(window time.Duration) (s sample) {
-	for hour := p.hour - int64(window/time.Hour); hour <= p.hour; hour++ {
+func (p *Profile) latest(window time.Duration) sample {
+	return p.during(p.hour-int64(window/time.Hour), p.hour+1)
+}
+
+// during returns the observations from one hour until another.
+func (p *Profile) during(from, until int64) (s sample) {
+	for hour := from; hour < until; hour++ {
 		s.add(p.scale.sampleOf(p.at(hour)))
 	}
 	return s
@@ -40,6 +45,17 @@ func (p *Profile) firstHour() int64 {
 	}
 	hour := slices.IndexFunc(first.hours[:], func(t tally) bool { return t != tally{} })
 	return first.number*hoursPerDay + int64(max(hour, 0))
+}
+
+// daysBetween returns the days from the start of one day until an hour. Both are given in hours.
+func (p *Profile) daysBetween(from, until int64) (days []day) {
+	for _, d := range append(slices.Clone(p.past), p.today) {
+		if start := d.number * hoursPerDay; start >= from && start < until {
+			clear(d.hours[min(until-start, hoursPerDay):])
+			days = append(days, d)
+		}
+	}
+	return days
 }
 
 // before returns a profile that has learned only the days before the day with the given number.

@@ -44,6 +44,13 @@ func lessonsOf(dst []lesson, scale Scale, days []day) []lesson {
 	return dst
 }
 
+func sizeOf(days []lesson) (size float64) {
+	for i := range days {
+		size += days[i].total.size
+	}
+	return size
+}
+
 // ordinaryDays returns the settled days whose rate is near the median day's. This leaves out incidents and holidays.
 // A lasting change becomes usual after 18 days, when it covers half of the three settled weeks.
 func ordinaryDays(days []lesson) []*lesson {

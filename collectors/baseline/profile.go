@@ -80,10 +80,19 @@ func (p *Profile) Observe(at int64, count, sum uint32) {
 
 // usual returns the forecast for the hour of the latest observation.
 func (p *Profile) usual() (_ *usual, known bool) {
+	f := p.currentForecast()
+	return &f.hours[p.hour%hoursPerDay], f.known
+}
+
+func (p *Profile) currentForecast() *forecast {
 	if p.forecast == nil {
 		p.forecast = newForecast(p.scale, p.lessons(), p.today.number)
+		p.forecast.until = p.today.number * hoursPerDay
+		if p.isNew() {
+			p.forecast.until = p.hour
+		}
 	}
-	return &p.forecast.hours[p.hour%hoursPerDay], p.forecast.known
+	return p.forecast
 }
 
 // Learn remembers a number of observations and the sum of their values. The time is in Unix nanoseconds,

@@ -40,18 +40,30 @@ func onWeekdayOf(days []lesson, number int64) (same []*lesson) {
 	return same
 }
 
-// weeklyRhythm adjusts the daily rhythm to one day of the week, given the earlier days of that kind. Each hour is adjusted
-// on its own, so a weekend can begin at any time.
+// weeklyRhythm adjusts the daily rhythm to the day of the week on which the day with the given number falls. Each hour is
+// adjusted on its own, so a weekend can begin at any time.
 //
 // An hour moves by the median of its differences in those weeks and of no difference at all. A difference therefore counts
 // in full only if it has recurred. The second result says by how much each rate may be too low.
-func weeklyRhythm(weeks []*lesson, daily *rhythm, n noise) (rates, doubts rhythm) {
+func weeklyRhythm(days []lesson, number int64, daily *rhythm, n noise) (rates, doubts rhythm) {
 	const unsure = 0.4 // the share by which an adjustment can be wrong, because it rests on few weeks
+	weeks := onWeekdayOf(days, number)
 	differences := make([]float64, 0, Days+1)
 	for hour, rate := range daily {
 		differences = append(differences[:0], 0)
+		incidents := 0
 		for _, week := range weeks {
-			differences = append(differences, week.differenceAround(hour, daily, n))
+			difference := week.differenceAround(hour, daily, n)
+			if week.isIsolatedExcess(days, hour, difference, daily, n) {
+				incidents++
+				difference = 0
+			}
+			differences = append(differences, difference)
+		}
+		if isHabit := incidents >= 2 && 4*incidents >= 3*len(weeks); isHabit {
+			for i, week := range weeks {
+				differences[i+1] = week.differenceAround(hour, daily, n)
+			}
 		}
 		slices.Sort(differences)
 		lower := differences[(len(differences)-1)/2]
@@ -60,6 +72,21 @@ func weeklyRhythm(weeks []*lesson, daily *rhythm, n noise) (rates, doubts rhythm
 		doubts[hour] = (upper-lower)/2 + unsure*math.Abs(rates[hour]-rate)
 	}
 	return rates, doubts
+}
+
+// isIsolatedExcess reports whether a difference is more than an ordinary bad day explains, and neither the previous nor the
+// next day had it. Weekends and working weeks last longer, so it was probably an incident.
+func (l *lesson) isIsolatedExcess(days []lesson, hour int, difference float64, daily *rhythm, n noise) bool {
+	if difference <= max(raised(daily[hour], badDay*n.swing)-daily[hour], minRateTolerance) {
+		return false
+	}
+	for i := range days {
+		isAdjacent := days[i].number == l.number-1 || days[i].number == l.number+1
+		if isAdjacent && days[i].differenceAround(hour, daily, n) > difference/2 {
+			return false
+		}
+	}
+	return true
 }
 
 // differenceAround returns by how much the day's rate was above the daily rhythm in an hour. It includes as many

@@ -38,6 +38,8 @@ type Spec struct {
 	Spare float64
 	// Lags says that a failure follows its observation by some minutes, as a handover follows the start of its chat.
 	Lags bool
+	// Staffed says that the rate may be many times higher while a help desk is open.
+	Staffed bool
 
 	// Causes names the KPIs whose incidents make this KPI worse, for up to Aftermath after their end.
 	Causes    []string
@@ -54,7 +56,8 @@ type Subject struct {
 	spec         *Spec
 	bot, channel string
 	profile      *Profile
-	frozen       bool // a snapshot refers to the profile, so it must be copied before it changes
+	frozen       bool         // a snapshot refers to the profile, so it must be copied before it changes
+	held         heldForecast // cached
 	cache
 	state
 }
@@ -117,12 +120,13 @@ func (s *Subject) edit() *Profile {
 func (s *Subject) judge() (opened bool) {
 	observed := s.pending
 	s.pending = tally{}
-	usual, known := s.profile.usual()
+	s.closeIncidentsOfLaunch()
+	usual, known := s.usual()
 	if !known || observed == (tally{}) {
 		return false
 	}
 	minute := minuteOf(s.last)
-	latest := s.spec.Scale.compare(observed, usual)
+	latest := s.spec.Scale.compare(observed, &usual)
 	latest.since = minute
 	latest.span = float64(min(max(minute-s.judged, 1), minutesPerDay))
 

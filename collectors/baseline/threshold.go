@@ -25,19 +25,55 @@ func (s *Subject) ThresholdApplies(now int64) bool {
 }
 
 // UsuallyNear exempts a subject that has no usual rate yet, or whose rate comes near the threshold on a slightly bad day.
+// It never exempts a rate that is implausible for a healthy bot.
 func UsuallyNear(p *Profile, t *Threshold) bool {
 	const near, nearInFirstWeek = 0.8, 0.5 // shares of the threshold
-	if _, known := p.usual(); !known {
+	f := p.currentForecast()
+	switch {
+	case p.isImplausible(f):
+		return false
+	case !f.known || p.mayBeLaunching(f) || f.hours[p.hour%hoursPerDay].opening > 0:
 		return true
 	}
-	for _, usual := range &p.forecast.hours {
+	// The rule's window reaches into yesterday, which may be a worse day of the week.
+	weekBefore := (p.today.number - 1 - daysPerWeek) * hoursPerDay
+	if yesterday := p.during(weekBefore, weekBefore+hoursPerDay); yesterday.failures > near*t.Value*yesterday.size {
+		return true
+	}
+	for _, usual := range &f.hours {
 		// In the first week, the tolerance is wide whatever the rate is.
-		isLow := len(p.past) <= daysPerWeek && usual.value < nearInFirstWeek*t.Value
+		isLow := f.days <= daysPerWeek && usual.value < nearInFirstWeek*t.Value
 		if !isLow && usual.value+usual.tolerance/2 >= near*t.Value {
 			return true
 		}
 	}
 	return false
+}
+
+// MaxPlausibleRate is the highest handover rate that a healthy bot may have for a week.
+const MaxPlausibleRate = 0.85
+
+// isImplausible reports whether the rate since the launch, or in the last week, is above MaxPlausibleRate. It must also have
+// been clearly above the rates of healthy bots at some time. One such time is enough, so that the result does not flap.
+func (p *Profile) isImplausible(f *forecast) bool {
+	const healthy = 0.8
+	isClear := func(s sample, standardErrors float64) bool {
+		return s.failures > healthy*s.size+standardErrors*math.Sqrt(variance(healthy)*s.size)
+	}
+	if p.latest(hoursPerDay*time.Hour).rate() < healthy {
+		return false
+	}
+	from := max(f.from, p.hour-hoursPerWeek)
+	if f.known && p.mayBeLaunching(f) {
+		from = p.hour - hoursPerDay
+	}
+	var all sample
+	wasClear := false
+	for hour := from; hour <= p.hour; hour++ {
+		wasClear = wasClear || isClear(all, 3)
+		all.add(p.scale.sampleOf(p.at(hour)))
+	}
+	return all.rate() > MaxPlausibleRate && (wasClear || isClear(all, 4))
 }
 
 // FewChats exempts a subject whose rate is far below the threshold in the profile, which limits the influence of each chat.
