@@ -5,11 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/alecthomas/kingpin/v2"
 	"golang.org/x/text/unicode/norm"
@@ -27,78 +25,6 @@ func usersClause(app *kingpin.Application) *kingpin.CmdClause {
 	}
 	return app.Command("users", "Erase users or rotate the pseudonymization key.\n\n"+
 		"These commands modify the checkpoints (the exporter's saved state), so you must stop the exporter first.")
-}
-
-// stateFlags are the flags shared by "users erase" and "users rekey", which modify the checkpoints
-// of a stopped exporter. The flags give the storage path, the key file and the exporter's
-// configuration.
-type stateFlags struct {
-	settings         *cli.SettingFlags
-	storage, keyFile *string
-}
-
-// addStateFlags adds the stateFlags to a command. The withoutKey argument completes the help of
-// --users.key-file by saying what happens if that flag is not given.
-func addStateFlags(c cli.FlagSet, withoutKey string) *stateFlags {
-	return &stateFlags{
-		settings: cli.AddSettingFlags(c),
-		storage:  c.Flag("storage.path", "Data directory of the exporter. The exporter must be stopped.").Default("data").String(),
-		keyFile: c.Flag("users.key-file", "File that contains the pseudonymization key, which is used to hash user IDs. "+withoutKey).
-			PlaceHolder("FILE").String(),
-	}
-}
-
-func (f *stateFlags) dir() string { return cli.CheckpointDir(*f.storage) }
-
-// withStore opens the checkpoint store and passes it to the callback do. It lets a signal abort the
-// command as long as nothing has been written. The callback must therefore call begin() before its
-// first write. If ctx is canceled before that call, withStore returns at once and begin() returns
-// an error. If ctx is canceled after it, withStore waits for the callback to finish.
-func (f *stateFlags) withStore(ctx context.Context, std cli.Stdio,
-	do func(cfg config.Config, store *storage.Store, begin func() error) error) error {
-	var decided sync.Once
-	begun := false
-	done := make(chan error, 1)
-	stopped := func() error { return fmt.Errorf("%w: nothing was changed", context.Cause(ctx)) }
-	go func() {
-		done <- f.open(std, func(cfg config.Config, store *storage.Store) error {
-			return do(cfg, store, func() error {
-				decided.Do(func() { begun = true })
-				if !begun {
-					return stopped()
-				}
-				return nil
-			})
-		})
-	}()
-	select {
-	case err := <-done:
-		return err
-	case <-ctx.Done():
-		decided.Do(func() {})
-		if !begun {
-			return stopped()
-		}
-		return <-done
-	}
-}
-
-func (f *stateFlags) open(std cli.Stdio, do func(config.Config, *storage.Store) error) (err error) {
-	cfg, err := f.settings.Config(std.Warn)
-	if err != nil {
-		return err
-	}
-	// Fail if the checkpoint directory does not exist, because storage.Open would create it.
-	if _, err := os.Stat(f.dir()); err != nil {
-		return fmt.Errorf("%w; check that --storage.path is the exporter's data directory", err)
-	}
-	warn := func(err error) { fmt.Fprintf(std.Err, "bot-exporter: %s\n", err) }
-	store, err := storage.Open(storage.Config{Dir: f.dir(), Rejected: func(e *storage.DamageError) { warn(e) }, Warn: warn})
-	if err != nil {
-		return explainLocked(err)
-	}
-	defer cli.JoinError(&err, store.Close)
-	return do(cfg, store)
 }
 
 func eraseCommand(app *kingpin.Application) (string, cli.Command) {
