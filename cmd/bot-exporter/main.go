@@ -45,7 +45,7 @@ var commands = []func(*kingpin.Application) (string, cli.Command){
 	analysis.ReplayCommand, analysis.BackfillCommand, analysis.ReportCommand, analysis.ChatsCommand, analysis.WhyCommand,
 	analysis.VerdictCommand, check.Command,
 	metricsCommand, checkConfigCommand, inspectCommand, verifyCommand, backupCommand, restoreCommand, eraseCommand, rekeyCommand,
-	partitionsCommand, daemon.ReceiveCommand,
+	relearnCommand, partitionsCommand, daemon.ReceiveCommand,
 }
 
 // newApp defines the command line. It also returns the implementation of each command by name.

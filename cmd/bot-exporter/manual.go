@@ -123,6 +123,10 @@ var adminCommands = []manual.Command{
 	{Name: "partitions", Examples: []manual.Example{
 		example("Print the NATS configuration for four partitions.", "bot-exporter partitions --count=4"),
 	}},
+	{Name: "relearn", Examples: []manual.Example{
+		example("Accept the new handover rate of the bot named shop. Stop the exporter first.",
+			"bot-exporter relearn --storage.path=data --bot=shop --kpi=BotHandoverRateHigh"),
+	}},
 	{Name: "users erase", Examples: []manual.Example{
 		example("Erase the users whose IDs are listed in ids.txt. Stop the exporter first.",
 			"bot-exporter users erase --storage.path=data --bot=shop < ids.txt"),

@@ -11,22 +11,16 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
-// stateFlags are the flags shared by "users erase" and "users rekey", which modify the checkpoints
-// of a stopped exporter. The flags give the storage path, the key file and the exporter's
-// configuration.
+// stateFlags are the flags of the commands that modify the checkpoints of a stopped exporter.
 type stateFlags struct {
-	settings         *cli.SettingFlags
-	storage, keyFile *string
+	settings *cli.SettingFlags
+	storage  *string
 }
 
-// addStateFlags adds the stateFlags to a command. The withoutKey argument completes the help of
-// --users.key-file by saying what happens if that flag is not given.
-func addStateFlags(c cli.FlagSet, withoutKey string) *stateFlags {
+func addStateFlags(c cli.FlagSet) *stateFlags {
 	return &stateFlags{
 		settings: cli.AddSettingFlags(c),
 		storage:  c.Flag("storage.path", "Data directory of the exporter. The exporter must be stopped.").Default("data").String(),
-		keyFile: c.Flag("users.key-file", "File that contains the pseudonymization key, which is used to hash user IDs. "+withoutKey).
-			PlaceHolder("FILE").String(),
 	}
 }
 

@@ -27,12 +27,19 @@ func usersClause(app *kingpin.Application) *kingpin.CmdClause {
 		"These commands modify the checkpoints (the exporter's saved state), so you must stop the exporter first.")
 }
 
+// addKeyFlag adds --users.key-file. The withoutKey argument completes its help by saying what happens without the flag.
+func addKeyFlag(c cli.FlagSet, withoutKey string) *string {
+	return c.Flag("users.key-file", "File that contains the pseudonymization key, which is used to hash user IDs. "+withoutKey).
+		PlaceHolder("FILE").String()
+}
+
 func eraseCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := usersClause(app).Command("erase", "Erase users from the checkpoints.\n\n"+
 		"Stop the exporter first. This command removes the users' records for all devices and browsers from the checkpoints (the "+
 		"exporter's saved state). Metric totals do not change. See deploy/docs/how-to/privacy.md for the full procedure.\n\n"+
 		"Exits with 1 if any user ID is not found.")
-	state := addStateFlags(cmd, "Defaults to the key in the data directory.")
+	state := addStateFlags(cmd)
+	keyFile := addKeyFlag(cmd, "Defaults to the key in the data directory.")
 	bot := cmd.Flag("bot", "Name of the users' bot, as it appears in events.").PlaceHolder("NAME").Required().String()
 	channels := cmd.Flag("channel", "Channel to erase the users from, as it appears in events. Can be repeated. Defaults to all "+
 		"channels.").PlaceHolder("NAME").Strings()
@@ -61,9 +68,9 @@ func eraseCommand(app *kingpin.Application) (string, cli.Command) {
 		return 0, state.withStore(ctx, std, func(cfg config.Config, store *storage.Store, begin func() error) (err error) {
 			load := storage.StoredKey
 			path := state.dir()
-			if *state.keyFile != "" {
+			if *keyFile != "" {
 				load = storage.LoadKey
-				path = *state.keyFile
+				path = *keyFile
 			}
 			cfg.KPIs.Session.Key, cfg.KeyID, err = load(path)
 			if err != nil {
@@ -139,15 +146,16 @@ func rekeyCommand(app *kingpin.Application) (string, cli.Command) {
 		"Stop the exporter first. This command discards all stored pseudonyms (hashed user IDs), so the exporter no longer "+
 		"recognizes the users that it has seen before. Metric totals are kept. See deploy/docs/how-to/security.md for the full "+
 		"procedure.")
-	state := addStateFlags(cmd, "Specify the new key here. By default, a new key is generated in the data directory.")
+	state := addStateFlags(cmd)
+	keyFile := addKeyFlag(cmd, "Specify the new key here. By default, a new key is generated in the data directory.")
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		return 0, state.withStore(ctx, std, func(cfg config.Config, store *storage.Store, begin func() error) error {
 			id, err := engine.Rekey(cfg, store, func() (key [16]byte, id string, err error) {
 				if err = begin(); err != nil {
 					return key, "", err
 				}
-				if *state.keyFile != "" {
-					return storage.LoadKey(*state.keyFile)
+				if *keyFile != "" {
+					return storage.LoadKey(*keyFile)
 				}
 				return storage.ReplaceKey(state.dir())
 			})

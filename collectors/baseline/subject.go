@@ -105,6 +105,29 @@ func (s *Subject) Learn(at int64, count, sum uint32) {
 	s.last = max(s.last, at)
 }
 
+// Reset discards the subject's observations, closes its incidents and returns their number. It keeps the totals. As after a
+// recovery, the default threshold does not apply while its window overlaps a closed incident.
+func (s *Subject) Reset() (closed int) {
+	s.monitor.Remove(s)
+	s.judge() // the gauges may already show an incident that the latest minute opens
+	for i := range s.detectors {
+		d := &s.detectors[i]
+		if d.incident.isOpen() {
+			d.close(s.monitor.minute)
+			closed++
+		}
+		*d = detector{incident: d.incident}
+	}
+	s.state = state{detectors: s.detectors}
+	s.monitor.resume(s)
+
+	totals := s.Totals()
+	s.profile = NewProfile(s.spec.Scale)
+	s.profile.totals = totals
+	s.Learn(s.monitor.minute*int64(time.Minute), 0, 0) // a subject without a time would seem to have been idle since 1970
+	return closed
+}
+
 // edit returns the profile for writing.
 func (s *Subject) edit() *Profile {
 	s.monitor.preview = nil

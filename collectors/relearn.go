@@ -1,0 +1,69 @@
+package collectors
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
+
+// BaselineFilter selects baselines by their labels. Except for Bot, an empty field matches all baselines.
+type BaselineFilter struct{ Bot, Channel, KPI, Tool, Segment, Evaluator string }
+
+// Relearned describes the result of [Set.Relearn].
+type Relearned struct {
+	Baselines, Incidents int
+	Channels, KPIs       []string
+}
+
+// kpiOfOutcome makes a channel's KPI select the same KPI of its segments, which would otherwise report the change again.
+var kpiOfOutcome = map[string]string{"escalated": HandoverBaseline.Name, "abandoned": AbandonmentBaseline.Name}
+
+// Relearn resets the selected baselines and closes their incidents. Counters keep their values. If no baseline matches,
+// it changes nothing and returns an error. Otherwise, the Set must only be saved afterwards.
+func (s *Set) Relearn(f BaselineFilter) (Relearned, error) {
+	p := s.profiles
+	selected := slices.Clone(p.subjects)
+	names := []string{f.Bot, f.Channel, f.KPI, f.Tool, f.Segment, f.Evaluator}
+	for i, label := range []*metric.Label{&metric.Bot, &metric.Channel, &BaselineKPI, &Tool, &Segment, &Evaluator} {
+		if names[i] == "" && label != &metric.Bot {
+			continue
+		}
+		valid := cmp.Or(strings.Join(p.labelValues(label, selected...), ", "), "none")
+		isNamed := func(value string) bool { return slices.Contains(spellings(names[i]), value) }
+		selected = slices.DeleteFunc(selected, func(s *subject) bool { return !slices.ContainsFunc(p.labelValues(label, s), isNamed) })
+		if len(selected) == 0 {
+			return Relearned{}, fmt.Errorf("found no baseline for the %s %q; valid names: %s", label.Name, names[i], valid)
+		}
+	}
+	result := Relearned{Baselines: len(selected), Channels: p.labelValues(&metric.Channel, selected...)}
+	result.KPIs = p.labelValues(&BaselineKPI, selected...)
+	for _, subject := range selected {
+		result.Incidents += subject.Reset()
+	}
+	// BotTrafficStopped also compares with last week's counters, so a discontinued bot must not report a silence at all.
+	isResetTraffic := func(s *subject) bool { return s.learner.Baseline == TrafficBaseline && slices.Contains(selected, s) }
+	p.subjects = slices.DeleteFunc(p.subjects, isResetTraffic)
+	return result, nil
+}
+
+// labelValues returns the sorted values of a label that select any of the subjects.
+func (p *profiles) labelValues(label *metric.Label, subjects ...*subject) (values []string) {
+	for _, s := range subjects {
+		bot, channel := p.pairs.Labels(s.pair)
+		switch l := s.learner; {
+		case label == &metric.Bot:
+			values = append(values, bot)
+		case label == &metric.Channel:
+			values = append(values, channel)
+		case label == &BaselineKPI:
+			values = append(values, l.Name, cmp.Or(kpiOfOutcome[l.outcome], l.Name))
+		case l.isPer(label):
+			values = append(values, s.item)
+		}
+	}
+	slices.Sort(values)
+	return slices.Compact(values)
+}
