@@ -173,6 +173,11 @@ func alertCases() map[string]alertCase {
 			phases: []phase{nightsOff, {since(on(2, 16.25)), noChats}},
 			want:   []wantedAlert{{trafficPage, on(2, 16), on(2, 17.25), 0}},
 		},
+		"traffic stops 70 minutes before closing time": {
+			alerts: trafficStopped, usual: chats{perHour: 700}, from: on(2, 12), until: on(3, 12),
+			phases: []phase{nightsOff, {since(on(2, 18-70./60)), noChats}},
+			want:   []wantedAlert{{"critical BotTrafficStopped 8m", on(2, 16.8), on(2, 17.1), 0}},
+		},
 		"traffic stops for good": {
 			alerts: trafficStopped, usual: chats{perHour: 100}, phases: []phase{{since(on(8, 13)), noChats}}, from: on(8, 12), until: on(19, 0),
 			want: []wantedAlert{{trafficPage, on(8, 13), on(8, 14), on(15, 14)}},

@@ -109,7 +109,39 @@ func (p *Profile) leastAround(t partOfHour, ago int64) (least float64, known boo
 	}
 	earlier := count(-2) + max(previous-(1-t.until+margin)*same, 0)
 	later := count(2) + max(next-(t.from+margin)*same, 0)
-	return min(earlier, previous, same, next, later), known
+	if !known { // the traffic may have begun before the profile
+		earlier = previous
+	}
+	least = min(earlier, previous, same, next)
+	if later < least && p.precedesClosing(t, ago) {
+		return least, known
+	}
+	return min(least, later), known
+}
+
+// precedesClosing reports whether a time is clearly over an hour before the traffic ended some hours ago. It needs no
+// margin, because opening hours end on the hour or the half hour.
+func (p *Profile) precedesClosing(t partOfHour, ago int64) bool {
+	const minMissing = 50 // observations, which chance does not explain
+	same := float64(p.at(t.hour - ago).count)
+	next := float64(p.at(t.hour - ago + 1).count)
+	open := 0.0 // the part of the next hour before closing time
+	switch {
+	case next > 0.8*same:
+		open = 1
+	case next > 0.3*same:
+		open = 0.5
+	}
+	if (open-t.from)*same < minMissing {
+		return false
+	}
+	// The estimate is too rough if the clocks have gone forward. In that case, the traffic also began earlier today.
+	for hour := t.hour - 18; hour < t.hour; hour++ {
+		if float64(p.at(hour).count) > 2*float64(p.at(hour-ago).count)+same/10 {
+			return false
+		}
+	}
+	return true
 }
 
 // countBefore returns the number of observations in an hour and the six hours before it.

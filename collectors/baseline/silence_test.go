@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -34,4 +35,29 @@ func TestSilenceNeverFallsAndDoesNotDependOnEarlierReads(t *testing.T) {
 	}
 	require.InDelta(t, 900, previous.Usual, 0)
 	require.Zero(t, often.Silence(atHour(lastHour+hoursPerWeek+1)).Usual)
+}
+
+func TestSilenceTellsAnOutageFromAnEarlierClosingTime(t *testing.T) {
+	const day, opens = 24 * time.Hour, 8 * time.Hour
+	for name, c := range map[string]struct {
+		closes, opensEarlier, endsEarlier time.Duration
+		want                              float64
+	}{
+		"an outage before 18:00":      {18 * time.Hour, 0, 70 * time.Minute, 600},
+		"an outage before 17:30":      {17*time.Hour + 30*time.Minute, 0, 70 * time.Minute, 300},
+		"closing early, not at 18:00": {18 * time.Hour, 0, time.Hour, 0},
+		"closing early, not at 17:30": {17*time.Hour + 30*time.Minute, 0, time.Hour, 0},
+		"the clocks have changed":     {17*time.Hour + 50*time.Minute, time.Hour, time.Hour, 0},
+	} {
+		s := new(Monitor).Add(&Spec{Scale: Rate}, "shop", "web")
+		observe := func(from, until time.Duration) {
+			for at := from; at < until; at += time.Minute {
+				s.Observe(int64(at), 10, 0)
+			}
+		}
+		observe(opens, c.closes)
+		end := day + c.closes - c.endsEarlier
+		observe(day+opens-c.opensEarlier, end)
+		assert.InDelta(t, c.want, s.Silence(int64(end+8*time.Minute)).Initial, 0, name)
+	}
 }
