@@ -57,7 +57,16 @@ func trafficStopped(window, interval, onset string, above float64) condition {
 	rates := fmt.Sprintf("written 1, silence %v, usual %v", 2*length.Seconds(), 2*above)
 	series := messages + fmt.Sprintf("; bot_silence_usual_hourly_messages{onset=%q}:=usual", onset)
 	return condition{"BotTrafficStopped " + window, interval, rates, series, func(p *randomHistory) bool {
-		return p.gauge("usual") > above && p.gauge("silence") >= length.Seconds() && p.increase(window, "written") == 0
+		// The latest sample at which the exporter was not behind decides.
+		for at := *p; at.now >= p.now-p.samples("2h"); at.now-- {
+			if at.gauge("silence") < length.Seconds() {
+				return false
+			}
+			if written := p.sums["written"]; written[at.now] == written[at.now-p.samples(window)] {
+				return at.gauge("usual") > above
+			}
+		}
+		return false
 	}}
 }
 

@@ -62,8 +62,6 @@ type trafficAlert struct {
 	messages collectors.Count
 }
 
-func (t trafficAlert) inLast(w Duration) promql.Expr { return t.sel.count(t.messages, w, 0) }
-
 func (t trafficAlert) silence() promql.Expr {
 	return t.sel.scope.Of(collectors.Silence).Each().Min(t.sel.perBot()...)
 }
@@ -74,29 +72,29 @@ func (t trafficAlert) addHourly(w Duration, above float64, onset string) {
 	if onset != collectors.AnyOnset {
 		threshold += ". It must also have had traffic earlier in the day"
 	}
-	t.add(w, usual.Where(">", above), `it usually gets at least {{ $value | printf "%.0f" }} per hour at such a time`, threshold)
+	// The query yields 0 if there is no silence, and nothing if the exporter cannot tell.
+	notSilent := promql.Number(0).Mul(t.silence().Where("<", w.seconds()))
+	stopped := lastKnown(notSilent.Or(t.unlessBehind(usual, w))).Where(">", above)
+	t.add(w, stopped, `it usually gets at least {{ $value | printf "%.0f" }} per hour at such a time`, threshold)
 }
 
 func (t trafficAlert) addQuiet() {
 	const weekend = 2 * day
 	w := t.s.QuietWindow
-	missed := t.sel.count(t.messages, day, week).Where(">", t.s.QuietAbove).Unless(t.inLast(day).Where(">", 0))
+	missed := t.sel.count(t.messages, day, week).Where(">", t.s.QuietAbove).Unless(t.sel.count(t.messages, day, 0).Where(">", 0))
 	days := missed.Over("count_over_time", (w + weekend).window(), day.window())
 	// The other rules give up after a week. If this rule outlasted them, it would notify about the same outage again.
-	tooLong := t.silence().Where(">=", max(week, w+2*weekend).seconds())
-	t.add(w, days.Where(">=", float64(w/day)).Unless(tooLong), "it got messages on {{ $value }} of the same weekdays a week earlier",
+	silent := lastKnown(t.silence()).Where(">=", w.seconds()).Where("<", max(week, w+2*weekend).seconds())
+	t.add(w, days.Where(">=", float64(w/day)).And(silent), "it got messages on {{ $value }} of the same weekdays a week earlier",
 		fmt.Sprintf("On the same weekdays a week earlier, the bot must have received more than %s messages per day",
 			formatNumber(t.s.QuietAbove)))
 }
 
-// add adds the rule for one window. The query expected has a result if the silence should have had messages.
-func (t trafficAlert) add(w Duration, expected promql.Expr, usual, threshold string) {
-	stopped := expected.And(t.silence().Where(">=", w.seconds()))
-	if w < day {
-		stopped = t.unlessBehind(stopped, w)
-	}
+// add adds the rule for one window.
+func (t trafficAlert) add(w Duration, stopped promql.Expr, usual, threshold string) {
 	t.sel.addAlert(Alert{
 		Window: w.String(), Module: "traffic", Settings: t.s, period: w, Expr: t.unlessMuted(stopped, w),
+		comment:     "A result outlasts exporter downtime.",
 		Summary:     botChannelPrefix + "no user messages for " + w.amount() + " or more, although " + usual + ".",
 		Description: "Either users cannot reach the bot, or its events are not reaching the exporter.",
 		Meaning:     "The bot receives no user messages at a time when it usually receives some.",
@@ -105,14 +103,22 @@ func (t trafficAlert) add(w Duration, expected promql.Expr, usual, threshold str
 	})
 }
 
+// lastKnown fills the gaps in an expression, so that an outage of the exporter or of NATS does not resolve the alert.
+func lastKnown(e promql.Expr) promql.Expr {
+	return e.Over("last_over_time", (2 * hour).window(), minute.window())
+}
+
 // unlessBehind removes the silences that the exporter sees only because it is still counting older messages, or was
 // not ready at both ends of the window.
 func (t trafficAlert) unlessBehind(e promql.Expr, w Duration) promql.Expr {
+	// With slow scrapes, the window may have too few samples for increase.
+	total := t.sel.scope.Series(t.messages.Series[0])
+	before := total.Ago(w.window()).Now().Sum(t.sel.perBot()...)
+	e = e.Unless(total.Now().Sum(t.sel.perBot()...).Compare(">", before))
+
 	ready := t.sel.scope.Of(self.Ready)
-	e = e.Unless(t.inLast(w).Where(">", 0))
 	e = e.And(ready.Each().Where("==", 1), t.sel.perInstallation()...)
-	earlier := ready.Ago(w.window()).EachOver("last_over_time", hour.window()) // Prometheus may have been down
-	return e.And(earlier.Where("==", 1), t.sel.perInstallation()...)
+	return e.And(ready.Ago(w.window()).Each().Where("==", 1), t.sel.perInstallation()...)
 }
 
 func (t trafficAlert) unlessMuted(e promql.Expr, w Duration) promql.Expr {

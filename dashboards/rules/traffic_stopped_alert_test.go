@@ -1,9 +1,11 @@
 package rules
 
 import (
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/prometheus/prometheus/promql"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
@@ -64,14 +66,57 @@ func TestTrafficStoppedNotifiesOncePerOutage(t *testing.T) {
 func TestTrafficStoppedNeedsAnExporterThatIsUpToDate(t *testing.T) {
 	const silent = `bot_silence_seconds 600x60; bot_silence_usual_hourly_messages{onset="busy"} 1000x60; ` + userMessages
 	for name, c := range map[string]struct{ series, want string }{
-		"an outage":            {silent + "9x60", "critical"},
-		"after a gap":          {silent + "9x15 _x9 9x35; bot_exporter_ready 1x15 _x9 1x35", "critical"},
-		"counting a backlog":   {silent + "0+9x60", ""},
-		"not ready":            {silent + "9x60; bot_exporter_ready 0x60", ""},
-		"only just ready":      {silent + "9x60; bot_exporter_ready 0x25 1x35", ""},
-		"a partition is alive": {silent + `9x60; bot_silence_seconds{instance="b"} 5x60`, ""},
+		"an outage":                  {silent + "9x60", "critical"},
+		"after a gap":                {silent + "9x15 _x9 9x35; bot_exporter_ready 1x15 _x9 1x35", "critical"},
+		"counting a backlog":         {silent + "0+9x60", ""},
+		"a backlog and slow scrapes": {silent + "0 _x4 9 _x4 18 _x4 27 _x4 36 _x4 45 _x4 54", ""},
+		"not ready":                  {silent + "9x60; bot_exporter_ready 0x60", ""},
+		"only just ready":            {silent + "9x60; bot_exporter_ready 0x25 1x35", ""},
+		"a partition is alive":       {silent + `9x60; bot_silence_seconds{instance="b"} 5x60`, ""},
 	} {
 		h := firingCase{interval: "1m", series: c.series}.history(t)
 		assert.Equal(t, c.want, h.notifications(t, rulesNamed(t, "BotTrafficStopped", "{}"), 25*minute, 30*minute, minute), name)
 	}
+}
+
+// The bot has 1,200 messages an hour, and the rules run from minute 1500 on.
+func TestTrafficStoppedWithSlowOrMissingScrapes(t *testing.T) {
+	const outage = "0+20x1500 30000x300"
+	for name, c := range map[string]struct {
+		interval, messages string
+		away, back         Duration // the exporter has no series in between
+		want               string
+	}{
+		"slow scrapes":               {"5m", "0+100x400", 0, 0, ""},
+		"slow scrapes and an outage": {"5m", "0+100x300 30000x5 30100+100x90", 0, 0, "critical resolved"},
+		"a long gap":                 {"1m", "0+20x1450 29000x63 30300+20x400", 1450, 1511, ""},
+		"a gap of 70 minutes":        {"1m", "0+20x1450 29000x75 30300+20x400", 1450, 1521, ""},
+		"a short gap":                {"1m", "0+20x1508 30160x1 30300+20x400", 1500, 1508, ""},
+		"a short gap in an outage":   {"1m", outage, 1515, 1535, "critical critical warning"},
+		"a long gap in an outage":    {"1m", outage, 1600, 1670, "critical critical warning"},
+		"a gap after an outage":      {"1m", "0+20x1500 30000x15 30020+20x400", 1540, 1600, "critical resolved"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := firingCase{interval: c.interval, series: userMessages + c.messages + "; bot_exporter_ready 1x1900"}.history(t)
+			h = h.withBaselines(t, parseDuration(t, c.interval), 30*time.Hour).without(c.away*minute, c.back*minute)
+			require.Equal(t, c.want, h.notifications(t, rulesNamed(t, "BotTrafficStopped", "{}"), 25*hour, 30*hour, minute))
+		})
+	}
+}
+
+func TestTrafficStoppedForDaysOutlastsMissingScrapes(t *testing.T) {
+	series := userMessages + counterSeries(16, 5*time.Minute, stoppingAt(10, 12, func(int, int) float64 { return 1 })) + "; bot_exporter_ready 1x5000"
+	h := firingCase{interval: "5m", series: series}.history(t).withBaselines(t, 5*time.Minute, 15*oneDay).without(14*day+hour, 14*day+2*hour)
+	require.Equal(t, "warning", h.notifications(t, rulesNamed(t, "BotTrafficStopped", "{}"), 14*day, 14*day+3*hour, 5*minute))
+}
+
+// without removes the samples between two times.
+func (h history) without(from, until Duration) history {
+	for i, s := range h.History {
+		h.History[i].Floats = slices.DeleteFunc(s.Floats, func(p promql.FPoint) bool {
+			at := Duration(p.T) * Duration(time.Millisecond)
+			return at > from && at < until
+		})
+	}
+	return h
 }
