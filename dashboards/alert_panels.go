@@ -3,6 +3,7 @@ package dashboards
 import (
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -72,12 +73,19 @@ func (b *board) alertCount() *panel {
 	return p
 }
 
-// alertRule is a label with an alert's name, baseline and window, which identify one of its rules. Its hidden
-// column displays the length of the time range that the link of a firing alert opens.
-var alertRule = metric.Label{Name: "rule"}
+var (
+	// alertRule is a label with an alert's name, baseline and window, which identify one of its rules, followed by incidentView.
+	// Its hidden column displays the length of the time range that the link of a firing alert opens.
+	alertRule = metric.Label{Name: "rule"}
+	// incidentView is a label with an index of [rules.IncidentViews].
+	incidentView = metric.Label{Name: "view"}
+)
 
 // rangeMappings maps the values of alertRule to the length of a link's time range, followed by its trailing window.
 func (b *board) rangeMappings() (list []dashboard.ValueMapping) {
+	for i, view := range rules.IncidentViews() {
+		list = append(list, regexMapping(".+ learned  "+strconv.Itoa(i), view.String()))
+	}
 	views := map[string]rules.View{}
 	for _, a := range b.alertRules {
 		rule := a.Name + " " + a.Labels[alertBaseline.Name] + " " + a.Window
@@ -91,9 +99,23 @@ func (b *board) rangeMappings() (list []dashboard.ValueMapping) {
 		rulesByView[view] = append(rulesByView[view], rule)
 	}
 	for _, view := range slices.Sorted(maps.Keys(rulesByView)) {
-		list = append(list, regexMapping("("+strings.Join(rulesByView[view], "|")+")", view))
+		list = append(list, regexMapping("("+strings.Join(rulesByView[view], "|")+") .*", view))
 	}
 	return append(list, anyTextAs(rules.IncidentRange.String()))
+}
+
+// withIncidentView adds the label incidentView to the alerts whose subject has an open incident. If it has several, the
+// latest decides, so that no link flattens an incident.
+func (b *board) withIncidentView(e promql.Expr) promql.Expr {
+	subject := []metric.Label{metric.Bot, metric.Channel, alertSegment, alertTool}
+	start := b.of(collectors.IncidentStart).Each().Where(">", 0).Max(subject...)
+
+	views := rules.IncidentViews()
+	age := promql.Time().Sub(start).Div(promql.Number(time.Duration(views[0].Window).Seconds()))
+	index := age.Func("clamp_min", 1).Func("log2").Func("floor").Func("clamp_max", float64(len(views)-1))
+	withoutView := promql.Scope{}.Of(alerts).Each().Aggregate("group", subject...)
+	ones := index.CountValues(incidentView, subject...).OrIgnoring(incidentView, withoutView)
+	return e.MulCopying([]metric.Label{incidentView}, ones, subject...)
 }
 
 // anyTextAs displays the same text in place of every value.
@@ -134,7 +156,8 @@ func (b *board) alertList() *panel {
 
 	subject := []metric.Label{alertName, metric.Bot, metric.Channel, alertSegment, alertTool}
 	starts := b.firingAlerts().Each().MulIgnoring(alertState, promql.Scope{}.Of(alertsActiveSince).Each())
-	since := starts.Lowest(subject...).JoinLabels(alertRule, alertName, alertBaseline, alertWindow).
+	oldest := b.withIncidentView(starts.Lowest(subject...))
+	since := oldest.JoinLabels(alertRule, alertName, alertBaseline, alertWindow, incidentView).
 		Min(append(subject, severity, alertModule, alertRule, alertState)...)
 	p.column("Since", withBotAndChannel(promql.Number(1000).Mul(since)), unit("time:[since] MMM D, HH:mm"), cellWidth(176))
 	if b.UID == overviewUID {

@@ -152,16 +152,13 @@ func followAlertLinks(t *testing.T, list []incident, cfg rules.Config, boardConf
 			alert, ok := findAlert(active, rule, i.bot())
 			require.True(t, ok, "the incident does not cause the alert")
 			longest := max(3*time.Hour, 10*i.length)
-			if rule.Labels["baseline"] == "fixed" { // no series says which of the rule's windows fired
-				longest = max(longest, time.Duration(rule.Range()))
+			if rule.Labels["baseline"] == "fixed" { // no series says which of the rule's windows fired, so the link must also show a slow rise
+				longest = max(longest, oneDay)
 			}
 			t.Run("notification", func(t *testing.T) {
 				b.requireProblemVisible(t, alert.Annotation(t, "dashboard_url", incidentsEnd), longest, i, rule)
 			})
 			t.Run("overview", func(t *testing.T) {
-				if rule.Labels["baseline"] == "learned" { // the panel does not read the incident's start
-					longest = max(longest, time.Duration(rule.Range()))
-				}
 				b.requireProblemVisible(t, b.alertLink(t, "Firing alerts", alert), longest, i, rule)
 			})
 		})
@@ -277,17 +274,14 @@ func (b browser) requireProblemVisible(t *testing.T, address string, longest tim
 			lines = append(lines, b.lines(t, p, selected, length)...)
 		}
 	}
-	require.True(t, i.shownBy(lines, strings.Contains(address, "var-smoothing=")), "the first screen of %s does not show the incident; the alert's chart has the lines %v", address, lines)
+	require.True(t, i.shownBy(lines), "the first screen of %s does not show the incident; the alert's chart has the lines %v", address, lines)
 }
 
 // shownBy reports whether the incident's line ends beyond its reference.
-func (i incident) shownBy(lines []line, setsWindow bool) bool {
+func (i incident) shownBy(lines []line) bool {
 	margin := 1.0
 	if i.reference == ownStart || strings.HasPrefix(i.reference, usualLine) || strings.Contains(i.reference, lastWeekLine) {
 		margin = 1.1 // two measured values always differ a little
-	}
-	if !setsWindow && i.detected != "" && i.length < time.Hour {
-		margin = 1.005 // the overview's link to a learned alert keeps the dashboard's window of several hours
 	}
 	beyond := func(value, reference float64) bool {
 		if i.below {

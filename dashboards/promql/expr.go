@@ -102,7 +102,14 @@ func (e Expr) Aggregate(op string, by ...metric.Label) Expr {
 
 // MostEqual returns the largest number of series in each group that have the same value.
 func (e Expr) MostEqual(by ...metric.Label) Expr {
-	return e.wrap("count_values by ("+strings.Join(labelNames(by), ", ")+`) ("value", `, ")").Max(by...)
+	return e.CountValues(metric.Label{Name: "value"}, by...).Max(by...)
+}
+
+// CountValues counts the series in each group that have the same value, and puts that value in a label.
+func (e Expr) CountValues(value metric.Label, by ...metric.Label) Expr {
+	e = e.wrap("count_values by ("+strings.Join(labelNames(by), ", ")+") ("+quote(value.Name)+", ", ")")
+	e.labels = slices.Sorted(slices.Values(append(labelNames(by), value.Name)))
+	return e
 }
 
 // Top keeps the n series with the largest values.
