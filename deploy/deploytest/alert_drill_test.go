@@ -66,7 +66,8 @@ func TestAlertDrill(t *testing.T) {
 		"_interval: 1m", "_interval: 5s", "bot-exporter:9850", exporter.Address, "alertmanager:9093", alertmanager.Address, "localhost:9090", host+":9090")
 	promserver.Start(t, promserver.Options{ConfigFile: prometheusConfig, Address: host + ":9090"})
 
-	// The exporter needs more minutes than the drill has to confirm the end of an incident. See TestIncidentSendsOneNotification.
+	// The exporter needs 20 minutes to confirm a recovery. TestIncidentSendsOneNotification checks with the same programs that
+	// learned alerts resolve, by starting the recovery in the past of the stream.
 	learned := []string{"BotCSATDropped", "BotEvaluationScoreDropped", "BotFallbackRateHigh", "BotNegativeFeedbackHigh"}
 	for i, traffic := range []struct {
 		what  string
@@ -120,6 +121,8 @@ func shortenRules(t *testing.T, file string) string {
 		}
 	}
 	file = interval.ReplaceAllString(strings.Join(rules, ""), "interval: 5s")
+	// Otherwise, an alert would keep the threshold of its hysteresis for an hour after it has resolved.
+	file = regexp.MustCompile(`(ALERTS\{.*?\})\[1h\]`).ReplaceAllString(file, "$1[15s]")
 	return regexp.MustCompile(`offset 1d\b`).ReplaceAllString(file, "offset 2m")
 }
 

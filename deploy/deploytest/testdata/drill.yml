@@ -8,7 +8,7 @@ rules:
     BotCSATDropped: {severity: critical}
     BotHandoverRateHigh: {severity: critical, for: 15s, windows: [1m], above: 0.3, min_count: 20}
     # BotCSATDropped would inhibit this alert if it were not critical.
-    BotCSATLow: {severity: critical, for: 15s, window: 1m, below: 3, min_count: 10}
+    BotCSATLow: {severity: critical, for: 15s, window: 1m, below: 3.5, min_count: 10}
     BotSilent: {window: 1m, min_count: 20}
     # This alert fires through its rule on usual values. BotSilent would inhibit it if it were not critical.
     BotChatsAbandoned: {severity: critical, sensitivity: normal}
