@@ -92,9 +92,12 @@ func (t trafficAlert) addQuiet() {
 
 // add adds the rule for one window.
 func (t trafficAlert) add(w Duration, stopped promql.Expr, usual, threshold string) {
+	var comment string
+	if w == t.s.BusyWindow { // the first rule explains the others too
+		comment = "last_over_time keeps the last result while the exporter is down or behind."
+	}
 	t.sel.addAlert(Alert{
-		Window: w.String(), Module: "traffic", Settings: t.s, period: w, Expr: t.unlessMuted(stopped, w),
-		comment:     "A result outlasts exporter downtime.",
+		Window: w.String(), Module: "traffic", Settings: t.s, period: w, Expr: t.unlessMuted(stopped, w), comment: comment,
 		Summary:     botChannelPrefix + "no user messages for " + w.amount() + " or more, although " + usual + ".",
 		Description: "Either users cannot reach the bot, or its events are not reaching the exporter.",
 		Meaning:     "The bot receives no user messages at a time when it usually receives some.",
@@ -113,8 +116,8 @@ func lastKnown(e promql.Expr) promql.Expr {
 func (t trafficAlert) unlessBehind(e promql.Expr, w Duration) promql.Expr {
 	// With slow scrapes, the window may have too few samples for increase.
 	total := t.sel.scope.Series(t.messages.Series[0])
-	before := total.Ago(w.window()).Now().Sum(t.sel.perBot()...)
-	e = e.Unless(total.Now().Sum(t.sel.perBot()...).Compare(">", before))
+	grew := total.Now().Compare(">", total.Ago(w.window()).Now())
+	e = e.Unless(grew, t.sel.perBot()...)
 
 	ready := t.sel.scope.Of(self.Ready)
 	e = e.And(ready.Each().Where("==", 1), t.sel.perInstallation()...)
