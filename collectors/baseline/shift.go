@@ -34,7 +34,21 @@ func (d *detector) watchShift(latest *evidence, late overdue, spec *Spec) {
 			clearest = &r.evidence
 		}
 	}
+	if highest >= 1 && d.hasCreptUp(clearest) {
+		clearest = &d.runs[0].evidence
+	}
 	d.report(minute, highest/(1+spec.Margin), clearest)
+}
+
+// hasCreptUp reports whether the KPI had been clearly high for a day when a run began. Unless that run is far worse, it
+// is only the worst part of a slow change, and its end would be no recovery.
+func (d *detector) hasCreptUp(latest *evidence) bool {
+	const standardErrors, outageFactor = 3, 6
+	long := &d.runs[0]
+	if long.span-latest.span < minutesPerDay || latest.size() > outageFactor*long.size() {
+		return false
+	}
+	return long.excess()-latest.excess() > standardErrors*math.Sqrt(long.variance-latest.variance)
 }
 
 // deviation returns the run's excess as a multiple of what chance and an ordinary bad day explain together.

@@ -26,8 +26,6 @@ var (
 var knownFailures = []string{
 	// A fixed threshold is a target, so it fires even if the bot is no worse than usual.
 	"usual-csat-3.3", "usual-handover-35-runbook",
-	// The usual value follows a slow slide, so a good day can look like a recovery.
-	"slide-csat-4.2-3.5",
 	// Each channel fires and resolves on its own evidence, and a small one needs hours to show a recovery.
 	"four-channels-handover",
 }
