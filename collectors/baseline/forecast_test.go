@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -57,6 +58,26 @@ func TestLastingChangeBecomesUsualWithinAMonth(t *testing.T) {
 func TestOneUnusualDayDoesNotChangeTheNextWeek(t *testing.T) {
 	for _, rate := range []float64{0.01, 0.6} {
 		assert.InDelta(t, 0.1, usualAfter(22*24+12, changed(15, 16, rate)).Expected, 0.005)
+	}
+}
+
+func TestExcessOnAWeekdayIsLearnedOnlyIfItHasBecomeAHabit(t *testing.T) {
+	for _, c := range []struct {
+		days  []int // with an incident from 10:00 to 16:00
+		today int
+		want  float64
+	}{
+		{[]int{3}, 10, 0.1},
+		{[]int{8, 15}, 22, 0.1},
+		{[]int{1, 8, 15}, 22, 0.45},
+	} {
+		got := usualAfter(c.today*24+12, func(hour int) float64 {
+			if slices.Contains(c.days, hour/24) && hour%24 >= 10 && hour%24 < 16 {
+				return 0.45
+			}
+			return 0.1
+		})
+		assert.InDelta(t, c.want, got.Expected, 0.01, "days %v", c.days)
 	}
 }
 

@@ -1,0 +1,100 @@
+package baseline
+
+import (
+	"math"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/codec"
+)
+
+const monday = 4 * hoursPerDay // the first one after the Unix epoch
+
+var staffed = &Spec{
+	Scale: Rate, Tests: []Test{Worse, Collapse}, Staffed: true,
+	Threshold: Threshold{Value: 0.3, Window: 24 * time.Hour, Exempts: UsuallyNear},
+}
+
+// life records for each hour since Monday whether an incident was open at its end, and whether the threshold applied.
+type life struct{ incident, applies []bool }
+
+// live feeds a subject every ten minutes. It checks that a copy that is restarted every hour behaves alike.
+func live(t *testing.T, hours int, trafficAt func(hour int) (chats int, rate float64)) (l life) {
+	random := rand.New(rand.NewPCG(1, 2))
+	s := new(Monitor).Add(staffed, "shop", "web")
+	restarted := new(Monitor).Add(staffed, "shop", "web")
+	for hour := range hours {
+		chats, rate := trafficAt(hour)
+		for chat := range chats {
+			at := atHour(monday+hour) + int64(6*chat/chats)*int64(10*time.Minute)
+			failed := uint32(math.Floor(random.Float64() + rate))
+			for _, s := range []*Subject{s, restarted} {
+				s.monitor.Advance(at)
+				s.Observe(at, 1, failed)
+			}
+		}
+		restarted = restart(restarted)
+		now := atHour(monday + hour + 1)
+		require.Equal(t, s.Status(0, now), restarted.Status(0, now), "hour %d", hour)
+		l.incident = append(l.incident, s.Status(0, now).Deviation >= 1)
+		l.applies = append(l.applies, s.At(now).ThresholdApplies(now))
+	}
+	return l
+}
+
+func restart(s *Subject) *Subject {
+	w := codec.NewWriter(nil)
+	snapshot := s.Snapshot()
+	snapshot.Profile.Save(w)
+	snapshot.SaveDetectors(w)
+	r := codec.NewReader(w.Bytes())
+	loaded := (&Monitor{minute: s.monitor.minute}).Add(s.spec, s.bot, s.channel)
+	loaded.LoadProfile(r)
+	loaded.LoadDetectors(r)
+	return loaded
+}
+
+func TestIncidentInTheFirstWeekIsNotLearnedAtOnce(t *testing.T) {
+	const start = 34
+	l := live(t, 14*24, func(hour int) (int, float64) {
+		if hour < start {
+			return 60, 0.12
+		}
+		return 60, 0.45
+	})
+	assert.NotContains(t, l.incident[:start], true)
+	assert.NotContains(t, l.incident[start+6:start+6*24], false)
+	assert.False(t, l.incident[len(l.incident)-1], "so short a past cannot outweigh two weeks")
+}
+
+func TestHelpDeskMayOpenAfterALaunchAtAnyTime(t *testing.T) {
+	for born := 0; born < hoursPerWeek; born += 11 {
+		l := live(t, born+9*24, func(hour int) (int, float64) {
+			switch {
+			case hour < born:
+				return 0, 0
+			case hour/24%7 < 5 && hour%24 >= 8 && hour%24 < 18:
+				return 60, 0.8
+			}
+			return 20, 0.02
+		})
+		assert.NotContains(t, l.incident, true, "launch in hour %d", born)
+		assert.NotContains(t, l.applies, true, "launch in hour %d", born)
+	}
+}
+
+func TestThresholdAppliesWhileTheRateIsImplausible(t *testing.T) {
+	const fixed = 3 * 24
+	l := live(t, fixed+48, func(hour int) (int, float64) {
+		if hour < fixed {
+			return 30, 0.91
+		}
+		return 30, 0.12
+	})
+	assert.NotContains(t, l.applies[10:fixed], false)
+	assert.NotContains(t, l.applies[fixed+6:], true)
+}
