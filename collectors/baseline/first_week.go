@@ -3,24 +3,30 @@ package baseline
 import (
 	"math"
 	"slices"
+	"time"
 )
 
 // In its first week, a profile cannot tell a weekend or an incident from an ordinary day by comparing it with other days.
 
+// enoughForRhythm is the number of observations that can show whether a rate is low at some times.
+const enoughForRhythm = 100
+
 // isMidweek reports whether a day is one from Monday to Thursday, which are working days almost everywhere.
 func isMidweek(number int64) bool {
-	const epochWeekday = 3 // the Unix epoch is three days after a Monday
-	return (number+epochWeekday)%daysPerWeek < 4
+	return weekdayOf(number) >= time.Monday && weekdayOf(number) <= time.Thursday
+}
+
+func weekdayOf(number int64) time.Weekday {
+	return time.Weekday((number + int64(time.Thursday)) % daysPerWeek)
 }
 
 // comparableDays leaves out a first weekend once working days have enough observations. Some rates are very different at weekends.
 func comparableDays(scale Scale, days []lesson) []lesson {
-	const enough = 100
 	if scale != Rate || len(days) > daysPerWeek {
 		return days
 	}
 	midweek := slices.DeleteFunc(slices.Clone(days), isWeekend)
-	if sizeOf(midweek) < enough {
+	if sizeOf(midweek) < enoughForRhythm {
 		return days
 	}
 	return midweek
@@ -32,14 +38,32 @@ func isWeekend(l lesson) bool { return !isMidweek(l.number) }
 // number. It is 0 once that hour has been seen on a working day.
 func openingRate(days []lesson, number int64, hour int, rates *rhythm) float64 {
 	const closedRate, factor = 0.07, 2.5
-	hasHour := func(l lesson) bool { return isMidweek(l.number) && l.hours[hour].size > 0 }
-	switch {
-	case len(days) >= daysPerWeek || slices.ContainsFunc(days, hasHour):
+	seenOn := func(weekdays ...time.Weekday) bool {
+		return slices.ContainsFunc(days, func(l lesson) bool { return l.hours[hour].size > 0 && slices.Contains(weekdays, weekdayOf(l.number)) })
+	}
+	const mondayInAmerica = 4 // the hour of a Monday at which all help desks have ended their Sunday
+	if len(days) >= daysPerWeek || seenOn(time.Tuesday, time.Wednesday, time.Thursday) || hour >= mondayInAmerica && seenOn(time.Monday) {
 		return 0
-	case slices.Min(rates[:]) < closedRate || isMidweek(number) && slices.ContainsFunc(days, isWeekend):
+	}
+	followsWeekend := isMidweek(number) && slices.ContainsFunc(days, isWeekend) && !seenOn(time.Friday)
+	if followsWeekend || sizeOf(days) < enoughForRhythm || rates.lowestStretch() < closedRate {
 		return 1
 	}
 	return min(factor*slices.Max(rates[:]), 1)
+}
+
+// lowestStretch returns the lowest average of six consecutive hours.
+func (r *rhythm) lowestStretch() float64 {
+	const length = 6
+	lowest := math.Inf(1)
+	for first := range hoursPerDay {
+		var sum float64
+		for hour := first; hour < first+length; hour++ {
+			sum += r[wrap(hour)]
+		}
+		lowest = min(lowest, sum/length)
+	}
+	return lowest
 }
 
 // heldForecast is a forecast from the observations before a possible incident.
@@ -52,13 +76,14 @@ type heldForecast struct {
 // forecast returns the profile's forecast, unless that has learned from an incident that began in the first week. The earlier
 // observations then take its place, until the incident has five times as many or has lasted two weeks.
 func (s *Subject) forecast() *forecast {
-	const maxObservations, maxHours = 5, 2 * hoursPerWeek
+	const minTolerances, maxObservations, maxHours = 0.8, 5, 2 * hoursPerWeek
 	p := s.profile
 	f := p.currentForecast()
 	change := s.possibleIncident()
 	start := change.since / minutesPerHour
 	isLearned := start < f.until
-	if change.isEmpty() || !isLearned || start-f.from >= hoursPerWeek || p.hour-start > maxHours {
+	isLarge := change.excess() > minTolerances*change.tolerance // otherwise, the first days may just have been good ones
+	if !isLarge || !isLearned || start-f.from >= hoursPerWeek || p.hour-start > maxHours {
 		return f
 	}
 	if s.held.base != f || s.held.start != start {
@@ -87,7 +112,7 @@ func (s *Subject) usual() (_ usual, known bool) {
 	if !f.known || s.hasOpenIncident() {
 		return u, f.known
 	}
-	if s.profile.mayBeLaunching(f) {
+	if s.profile.mayBeLaunching() {
 		u.opening = 1
 		u.floor = 0
 		u.tolerance = max(u.tolerance, maxTolerance*math.Abs(s.spec.Scale.Worst-u.value))

@@ -44,7 +44,7 @@ type forecast struct {
 	days        int     // with observations in that time
 	size        float64 // observations on the ordinary days among them
 	pilotDays   int     // the earlier days that it leaves out
-	launch      launchSize
+	launch      launchSigns
 }
 
 // newForecast learns from past days what is usual on the day with the given number.
@@ -77,7 +77,7 @@ func newForecast(scale Scale, past []day, number int64) *forecast {
 
 	f := &forecast{
 		known: true, from: days[0].number * hoursPerDay, days: len(days), size: all.size,
-		pilotDays: len(lessons) - len(days), launch: launchSizeAfter(scale, days),
+		pilotDays: len(lessons) - len(days), launch: launchSignsAfter(scale, days),
 	}
 	unit := scale.Worst - scale.Best
 	for hour, rate := range &rates {
@@ -103,10 +103,8 @@ func newForecast(scale Scale, past []day, number int64) *forecast {
 			tolerance: math.Abs(unit) * max(tolerance, 0),
 			opening:   openingRate(days, number, hour, &rates),
 		}
-		if len(sameWeekday) > 0 { // otherwise, this may be a day on which the help desk is closed
-			low := func(hour int) float64 { return max(rates[wrap(hour)]-doubts[wrap(hour)], 0) }
-			f.hours[hour].floor = min(low(hour-1), low(hour), low(hour+1))
-		}
+		low := func(hour int) float64 { return max(rates[wrap(hour)]-doubts[wrap(hour)], 0) }
+		f.hours[hour].floor = min(low(hour-1), low(hour), low(hour+1), provenRate(sameWeekday, hour))
 	}
 	return f
 }

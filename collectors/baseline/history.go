@@ -49,11 +49,10 @@ func (p *Profile) firstHour() int64 {
 
 // daysBetween returns the days from the start of one day until an hour. Both are given in hours.
 func (p *Profile) daysBetween(from, until int64) (days []day) {
-	for _, d := range append(slices.Clone(p.past), p.today) {
-		if start := d.number * hoursPerDay; start >= from && start < until {
-			clear(d.hours[min(until-start, hoursPerDay):])
-			days = append(days, d)
-		}
+	days = append(slices.Clone(p.past), p.today)
+	days = slices.DeleteFunc(days, func(d day) bool { return d.number*hoursPerDay < from || d.number*hoursPerDay >= until })
+	if last := len(days) - 1; last >= 0 {
+		clear(days[last].hours[min(until-days[last].number*hoursPerDay, hoursPerDay):])
 	}
 	return days
 }

@@ -11,72 +11,86 @@ import (
 // launchFactor returns the growth in traffic that makes a period with the given number of observations a pilot. It rises
 // with that number, so that a campaign or a load test does not discredit the past of an established bot.
 func (s Scale) launchFactor(observations float64) float64 {
-	const minFactor, perObservation, established = 6, 1.0 / 60, 4000
+	const minFactor, typicalPilot, established = 6, 330, 4000
 	if s == Rating {
-		observations *= 4 // few chats have a rating
+		observations *= 5 // few chats have a rating
 	}
 	if observations >= established {
 		return math.Inf(1)
 	}
-	return max(minFactor, perObservation*observations)
+	return max(minFactor, square(observations/typicalPilot))
 }
 
-// withoutPilot returns the days after the longest initial period that is a pilot, compared with the last three days.
+// withoutPilot returns the days since the latest launch. A launch is a step up to about the traffic of the last three days.
 func withoutPilot(scale Scale, days []lesson) []lesson {
-	const recentDays = 3
+	const recentDays, about = 3, 1.0 / 3
 	var recent float64
 	for i := max(len(days)-recentDays, 0); i < len(days); i++ {
 		recent = max(recent, days[i].sustainedSize())
 	}
 	launch := 0
 	var seen float64
-	for i := range days {
-		size := days[i].total.size
-		seen += size
-		average := seen / float64(i+1)
-		if recent >= max(scale.launchFactor(seen)*average, 3*size, minObservations) {
-			launch = i + 1
+	for i := 1; i < len(days); i++ {
+		seen += days[i-1].total.size
+		isStep := days[i-1].total.size < about*recent && days[i].total.size >= about*recent
+		if isStep && recent >= max(scale.launchFactor(seen)*seen/float64(i), minObservations) {
+			launch = i
 		}
 	}
 	return days[launch:]
 }
 
 // sustainedSize returns the day's number of observations, but limits its two busiest hours, which may be a load test.
-func (l *lesson) sustainedSize() float64 {
-	sizes := l.sortedSizes()
-	limit := sizes[hoursPerDay-3]
-	return l.total.size - sizes[hoursPerDay-1] - sizes[hoursPerDay-2] + 2*limit
-}
-
-func (l *lesson) sortedSizes() (sizes rhythm) {
+func (l *lesson) sustainedSize() (size float64) {
+	var sizes rhythm
 	for hour, s := range &l.hours {
 		sizes[hour] = s.size
 	}
 	slices.Sort(sizes[:])
-	return sizes
-}
-
-// launchSize holds the numbers of observations in an hour and in a day that suggest that some days were a pilot. They are
-// half of what proves it, because the first hours of a launch are enough for a false alarm.
-type launchSize struct{ hourly, daily float64 }
-
-func launchSizeAfter(scale Scale, days []lesson) launchSize {
-	var peaks, total float64
-	for i := range days {
-		peaks += days[i].sortedSizes()[hoursPerDay-1]
-		total += days[i].total.size
+	for _, hourly := range &sizes {
+		size += min(hourly, sizes[hoursPerDay-3])
 	}
-	factor := scale.launchFactor(total) / 2 / float64(len(days))
-	return launchSize{factor * peaks, factor * total}
+	return size
 }
 
-// mayBeLaunching reports whether the traffic of the last 24 hours suggests that a forecast was learned from a pilot.
-func (p *Profile) mayBeLaunching(f *forecast) bool {
-	if math.IsInf(f.launch.daily, 1) {
+// launchSigns holds numbers of observations that suggest that some days were a pilot. They are lower than what proves it,
+// because the first hours of a launch are enough for a false alarm. They are 0 if the days cannot be a pilot.
+type launchSigns struct {
+	inDay      float64
+	inSixHours rhythm // by the last of those hours
+}
+
+func launchSignsAfter(scale Scale, days []lesson) (signs launchSigns) {
+	const lowerBy, byChance = 3, 2
+	factor := scale.launchFactor(sizeOf(days)) - lowerBy
+	if math.IsInf(factor, 1) {
+		return signs
+	}
+	count := float64(len(days))
+	signs.inDay = factor * (sizeOf(days)/count + byChance)
+	for last := range hoursPerDay {
+		var seen float64
+		for i := range days {
+			for ago := range 6 {
+				seen += days[i].hours[wrap(last-ago)].size
+			}
+		}
+		signs.inSixHours[last] = factor * (seen/count + byChance)
+	}
+	return signs
+}
+
+// mayBeLaunching reports whether the latest traffic suggests that the forecast was learned from a pilot.
+func (p *Profile) mayBeLaunching() bool {
+	f := p.currentForecast()
+	if f.launch.inDay == 0 {
 		return false
 	}
-	busiest := max(p.at(p.hour).count, p.at(p.hour-1).count)
-	return float64(busiest) >= f.launch.hourly || p.latest(hoursPerDay*time.Hour).size >= f.launch.daily
+	knowsAllHours := f.days > firstDays
+	if knowsAllHours && p.latest(5*time.Hour).size >= f.launch.inSixHours[p.hour%hoursPerDay] {
+		return true
+	}
+	return p.latest(hoursPerDay*time.Hour).size >= f.launch.inDay
 }
 
 // closeIncidentsOfLaunch closes the incidents that were found by comparing the day of a launch with its pilot.

@@ -143,9 +143,15 @@ func (s *Subject) edit() *Profile {
 func (s *Subject) judge() (opened bool) {
 	observed := s.pending
 	s.pending = tally{}
+	if observed == (tally{}) {
+		return false
+	}
 	s.closeIncidentsOfLaunch()
 	usual, known := s.usual()
-	if !known || observed == (tally{}) {
+	if !known { // a run must not continue across observations that it has not seen
+		for i, d := range &s.detectors {
+			s.detectors[i] = detector{incident: d.incident}
+		}
 		return false
 	}
 	minute := minuteOf(s.last)

@@ -32,7 +32,7 @@ func UsuallyNear(p *Profile, t *Threshold) bool {
 	switch {
 	case p.isImplausible(f):
 		return false
-	case !f.known || p.mayBeLaunching(f) || f.hours[p.hour%hoursPerDay].opening > 0:
+	case !f.known || p.mayBeLaunching() || f.hours[p.hour%hoursPerDay].opening > 0:
 		return true
 	}
 	// The rule's window reaches into yesterday, which may be a worse day of the week.
@@ -64,7 +64,7 @@ func (p *Profile) isImplausible(f *forecast) bool {
 		return false
 	}
 	from := max(f.from, p.hour-hoursPerWeek)
-	if f.known && p.mayBeLaunching(f) {
+	if p.mayBeLaunching() {
 		from = p.hour - hoursPerDay
 	}
 	var all sample

@@ -120,6 +120,12 @@ func firstWeekStories() []story {
 		{name: "same-weekday-three-times", alerts: mainAlerts, sizes: []int{1000, 5000}, watched: days(21, 23),
 			changes: with(everyWeek(tuesday-week, 6*hour, handoverRate(0.35), rated(csat30))),
 			goals:   []goal{findsAt(rateHigh, tuesday+week), findsAt("CSATDropped", tuesday+week)}},
+		{name: "desk-in-america", alerts: handoverAlerts, born: 5*day + 19*hour, watched: days(5, 21),
+			changes: with(inTimeZone(-8*hour, helpDesk, whileDeskIsOpen(handoverRate(0.8)))),
+			goals:   []goal{quietIn(anyAlert, always)}},
+		{name: "friday-launch-and-incident", alerts: handoverAlerts, born: 4*day + 4*hour, watched: days(4, 9),
+			changes: with(sixHours(8*day+11*hour, handoverRate(0.5))),
+			goals:   []goal{quietIn(anyAlert, days(0, 8)), findsAt(rateHigh, 8*day+11*hour)}},
 		{name: "worse-weekends", alerts: handoverAlerts, watched: days(0, 22),
 			changes: with(everyWeek(5*day, 2*day, handoverRate(0.3))),
 			goals:   []goal{quietIn(anyAlert, from(week+day))}},
@@ -155,6 +161,15 @@ func everyWeek(first, length int, changes ...change) change {
 }
 
 func onWednesdays(c change) change { return everyWeek(2*day, day, c) }
+
+func inTimeZone(offset int, changes ...change) change {
+	apply := during(always, changes...)
+	return func(w *world) {
+		w.minute += offset
+		apply(w)
+		w.minute -= offset
+	}
+}
 
 // whileDeskIsOpen must follow helpDesk.
 func whileDeskIsOpen(c change) change {
