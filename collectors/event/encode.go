@@ -63,7 +63,7 @@ func (e *Event) appendObject(dst []byte, plan []step) []byte {
 		case TypeName, TypeLenient, TypeText, TypeCurrency:
 			dst = appendText(dst, *f.text(e))
 		case TypeBool:
-			dst = append(dst, "true"...)
+			dst = strconv.AppendBool(dst, *f.flag(e))
 		case TypeChoice:
 			dst = appendText(dst, enumName(f.Values, *f.code(e)))
 		case TypeScore, TypeScale:
@@ -79,7 +79,10 @@ func (e *Event) appendObject(dst []byte, plan []step) []byte {
 
 // IsSet reports whether e has a non-default value for f. It returns false if events of e's kind do
 // not have the field. The field must be inside the event's data object.
-func (f *Field) IsSet(e *Event) bool { return f.On(e.Kind) && !f.empty(e) }
+func (f *Field) IsSet(e *Event) bool {
+	isFalse := f.Type == TypeBool && !*f.flag(e)
+	return f.On(e.Kind) && !f.empty(e) && !isFalse
+}
 
 // empty reports whether e has the zero or default value for f, so that the encoder can omit the
 // field. The field must be inside the event's data object.
@@ -88,7 +91,7 @@ func (f *Field) empty(e *Event) bool {
 	case TypeName, TypeLenient, TypeText:
 		return *f.text(e) == ""
 	case TypeBool:
-		return !*f.flag(e)
+		return !*f.flag(e) && (f.present == nil || !*f.present(e))
 	case TypeChoice:
 		code := *f.code(e)
 		return code == 0 || code == f.Default

@@ -40,6 +40,7 @@ type Event struct {
 	Resolved    bool // ChatEnded: the user's issue was resolved
 	Transferred bool // ChatEnded: the chat was transferred to another bot
 	Fallback    bool // MessageBot: the bot did not understand
+	NotFallback bool // MessageBot: the field fallback is present and false, which shows that the bot reports fallbacks
 	Reviewable  bool // MessageBot: the user can rate the reply
 	Proactive   bool // MessageBot: an unprompted message, which is not a reply and does not start a chat
 	Operator    bool // ElementClicked: the element is the button that requests a human agent

@@ -65,7 +65,7 @@ type Field struct {
 	flag    func(*Event) *bool
 	code    func(*Event) *uint8
 	count   func(*Event) *uint64
-	present func(*Event) *bool // returns a flag such as Event.HasCost, which distinguishes 0 from a missing value
+	present func(*Event) *bool // returns a flag such as Event.HasCost, which distinguishes 0 or false from a missing value
 }
 
 // Path returns the field's path in a structured event, such as "data.agent.id". Reject.Field uses
@@ -201,7 +201,8 @@ var fields = [...]Field{
 		code: func(e *Event) *uint8 { return (*uint8)(&e.Input) },
 		Doc:  "How the user entered the message"},
 	{In: "data", Name: "fallback", Type: TypeBool, on: kindSetOf(MessageBot), flag: func(e *Event) *bool { return &e.Fallback },
-		Doc: "Whether the message is a fallback, which means that the bot did not understand the user"},
+		present: func(e *Event) *bool { return &e.NotFallback },
+		Doc:     "Whether the message is a fallback, which means that the bot did not understand the user"},
 	{In: "data", Name: "reviewable", Type: TypeBool, on: kindSetOf(MessageBot), flag: func(e *Event) *bool { return &e.Reviewable },
 		Doc: "Whether the user can rate this response"},
 	{In: "data", Name: "proactive", Type: TypeBool, on: kindSetOf(MessageBot), flag: func(e *Event) *bool { return &e.Proactive },

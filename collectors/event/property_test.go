@@ -61,6 +61,9 @@ func drawEvent(t *rapid.T) Event {
 			*f.text(&e) = name.Draw(t, f.Name)
 		case f.Type == TypeText, f.Type == TypeLenient:
 			*f.text(&e) = text.Draw(t, f.Name)
+		case f.Type == TypeBool && f.present != nil:
+			*f.flag(&e) = rapid.Bool().Draw(t, f.Name)
+			*f.present(&e) = !*f.flag(&e)
 		case f.Type == TypeBool:
 			*f.flag(&e) = true
 		case f.Type == TypeScore:

@@ -114,6 +114,10 @@ func (o *fieldReader) field(f *Field, required bool, e *Event) {
 		*f.text(e) = o.lenientText(f.Name)
 	case TypeBool:
 		*f.flag(e) = o.bool(f.Name)
+		if f.present != nil {
+			v, _ := o.get(f.Name)
+			*f.present(e) = string(v) == "false"
+		}
 	case TypeChoice:
 		*f.code(e) = o.choice(f, required)
 	case TypeScore:

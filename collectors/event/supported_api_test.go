@@ -24,7 +24,7 @@ var _ = func(e event.Event) {
 	_ = []int64{e.Time}
 	_ = []bool{
 		e.HasTime, e.Resolved, e.Transferred, e.Fallback, e.Reviewable, e.Proactive, e.Operator, e.HasCost, e.HasDuration,
-		e.HasFirstChunk, e.HasGrade,
+		e.HasFirstChunk, e.HasGrade, e.NotFallback,
 	}
 	_ = []uint8{e.Score, e.Scale}
 	_ = []uint64{

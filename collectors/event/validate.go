@@ -180,6 +180,9 @@ func (r *rawMessage) applyField(s *step, v rawValue, e *Event) *Reject {
 		*f.text(e) = v.s
 	case TypeBool:
 		*f.flag(e) = v.kind == 't'
+		if f.present != nil {
+			*f.present(e) = v.kind == 'f'
+		}
 	case TypeChoice:
 		*f.code(e), ok = enumIndex(f.Values, v.s)
 	case TypeScore, TypeScale:
