@@ -1,6 +1,9 @@
 package collectors
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -10,15 +13,17 @@ import (
 const (
 	// BaselinesSection holds the profiles that have counters. Releases up to 0.6.0 do not write it.
 	BaselinesSection = "baselines"
-	// DetectorsSection holds the other profiles, and the detectors of all subjects. Releases up to 0.7.0 do not write it.
+	// DetectorsSection holds the other profiles, the detectors of all subjects, the signals of the bots and the refusals at
+	// the bounds. Releases up to 0.7.0 do not write it.
 	DetectorsSection = "detectors"
 )
 
 // savedSubject is a subject as of a snapshot.
 type savedSubject struct {
 	subjectKey
-	learner *learner
-	start   int64
+	learner                 *learner
+	start                   int64
+	restartIn, failurePairs uint64
 	baseline.Snapshot
 }
 
@@ -32,7 +37,7 @@ func (p *profiles) sections() []codec.Section {
 		first := len(all)
 		for _, s := range p.subjects {
 			if s.learner.GaugesOnly == gaugesOnly {
-				all = append(all, savedSubject{s.subjectKey, s.learner, s.start, s.Snapshot()})
+				all = append(all, savedSubject{s.subjectKey, s.learner, s.start, s.restartIn, s.FailurePairs, s.Snapshot()})
 			}
 		}
 		return all[first:]
@@ -43,11 +48,24 @@ func (p *profiles) sections() []codec.Section {
 	if p.undetected {
 		return []codec.Section{baselines}
 	}
+	shown := maps.Clone(p.shown)
+	refused := codec.NewWriter(nil)
+	p.refused.Save(refused)
 	return []codec.Section{baselines, {Name: DetectorsSection, Version: moduleVersion, Write: func(w *codec.Writer) {
 		saveProfiles(w, others)
 		for i := range all {
 			all[i].SaveDetectors(w)
 		}
+		for i := range all {
+			w.Uint(all[i].restartIn)
+			w.Uint(all[i].failurePairs)
+		}
+		w.Uint(uint64(len(shown)))
+		for _, bot := range slices.Sorted(maps.Keys(shown)) {
+			w.String(bot)
+			w.Uint(uint64(shown[bot]))
+		}
+		w.Raw(refused.Bytes())
 	}}}
 }
 
@@ -72,35 +90,48 @@ func (p *profiles) restore(has func(section string) bool, read sectionReader) er
 		return nil
 	}
 	p.monitor.Advance(p.sessions.Clock())
-	var loaded []*baseline.Subject
+	var loaded []*subject
 	err := read(BaselinesSection, moduleVersion, func(r *codec.Reader) { loaded = p.loadProfiles(r) })
 	if err != nil || p.undetected {
 		return err
 	}
 	return read(DetectorsSection, moduleVersion, func(r *codec.Reader) {
-		for _, s := range append(loaded, p.loadProfiles(r)...) {
+		loaded = append(loaded, p.loadProfiles(r)...)
+		for _, s := range loaded {
 			s.LoadDetectors(r)
 		}
 		p.series.addIncidents(p.sessions.Clock())
+		if !r.More() { // the first form of the section ends here
+			return
+		}
+		for _, s := range loaded {
+			s.restartIn = r.Uint()
+			s.FailurePairs = r.Uint()
+		}
+		for range r.Len(2) {
+			bot := r.String()
+			p.shown[bot] = evidence(r.Uint())
+		}
+		p.refused.Load(r)
 	})
 }
 
 // loadProfiles reads the output of saveProfiles. The result includes the subjects that this release does not keep.
-func (p *profiles) loadProfiles(r *codec.Reader) (loaded []*baseline.Subject) {
+func (p *profiles) loadProfiles(r *codec.Reader) (loaded []*subject) {
 	for range r.Len(baseline.MinSavedBytes) {
 		kpi := r.String()
 		outcome := r.String()
 		key := subjectKey{metric.Pair(r.Uint()), r.String()}
 		start := r.Int()
-		var s *baseline.Subject
+		s := new(subject)
 		switch l := p.learner(kpi, outcome); {
 		case l == nil:
-			s = new(baseline.Monitor).Add(&baseline.Spec{Scale: baseline.Rate}, "", "")
+			s.Subject = new(baseline.Monitor).Add(&baseline.Spec{Scale: baseline.Rate}, "", "")
 		case int(key.pair) >= p.pairs.Len() || l.find(key) != nil:
 			r.Fail()
 			return nil
 		default:
-			s = p.create(l, key, start).Subject
+			s = p.create(l, key, start)
 		}
 		s.LoadProfile(r)
 		loaded = append(loaded, s)
@@ -114,6 +145,8 @@ func (p *profiles) adopt(old *profiles) {
 	p.withheld = old.withheld
 	p.undetected = old.undetected
 	p.monitor = old.monitor
+	p.shown = old.shown
+	p.refused = old.refused
 	for _, s := range old.subjects {
 		s.learner = p.learner(s.learner.Name, s.learner.outcome)
 		p.add(s)

@@ -19,7 +19,10 @@ const (
 )
 
 // quota counts the profiles of one kind.
-type quota struct{ used, limit int }
+type quota struct {
+	used, limit int
+	nextIdle    int64 // no profile can be idle before this stream time; a cache that is not checkpointed
+}
 
 // profiles holds the profiles of all baselines, and passes observations to them.
 type profiles struct {
@@ -30,6 +33,9 @@ type profiles struct {
 	byKind   [][]*learner // the learners that observe each event kind
 	ofChats  []*learner   // the learners that observe closed chats
 
+	shown   map[string]evidence      // for each bot
+	refused *metric.SparseCounterVec // see overflowFamily
+
 	monitor  *baseline.Monitor
 	subjects []*subject
 	series   seriesLists
@@ -39,6 +45,7 @@ type profiles struct {
 
 	bots, items, evaluators, unbounded quota
 
+	keepIdle   bool // see Set.KeepRetiredSeries
 	stopped    bool // see Set.StopBaselines
 	withheld   bool // see Set.StartBaselines
 	undetected bool // the checkpoint had no detectors, so the gauges and their own profiles wait for Set.StartBaselines
@@ -47,12 +54,13 @@ type profiles struct {
 // learner indexes the subjects of one measure.
 type learner struct {
 	*Baseline
-	outcome    string
-	count, sum Tally              // the denominator and the numerator of the measure
-	limit      *metric.LabelLimit // limits the items; nil if the baseline has none
-	quota      *quota
-	byPair     []*subject
-	byItem     map[subjectKey]*subject
+	outcome            string
+	needs, changesWith evidence           // see Measure
+	count, sum         Tally              // the denominator and the numerator of the measure
+	limit              *metric.LabelLimit // limits the items; nil if the baseline has none
+	quota              *quota
+	byPair             []*subject
+	byItem             map[subjectKey]*subject
 }
 
 type subjectKey struct {
@@ -67,10 +75,14 @@ type subject struct {
 	start   int64 // stream time at which the series were created
 	*baseline.Subject
 	hasIncidentSeries [baseline.MaxTests]bool
+	restartIn         uint64            // if not 0, the number of chats after which the profile starts again
+	seeds             *baseline.Profile // until Set.StartBaselines, the seeds that complete a stored profile
 }
 
 func newProfiles(modules []*Module, pairs *metric.Pairs, sessions *session.State) *profiles {
 	p := &profiles{pairs: pairs, sessions: sessions, monitor: new(baseline.Monitor), byKind: make([][]*learner, len(event.Kinds())+1)}
+	p.shown = map[string]evidence{}
+	p.refused = metric.NewSparseCounterVec(LabelOverflow, pairs)
 	p.bots.limit = maxBotProfiles
 	p.items.limit = maxItemProfiles
 	p.evaluators.limit = maxEvaluatorProfiles
@@ -88,6 +100,8 @@ func newProfiles(modules []*Module, pairs *metric.Pairs, sessions *session.State
 
 func (p *profiles) addLearner(b *Baseline, m *Measure, limit *metric.LabelLimit) {
 	l := &learner{Baseline: b, outcome: m.Outcome, count: *m.KPI.PerChat.Denominator, quota: p.quotaOf(b)}
+	l.needs = m.needs
+	l.changesWith = m.changesWith
 	if sum := m.KPI.PerChat.Numerator; sum != nil {
 		l.sum = *sum
 	}
@@ -101,7 +115,7 @@ func (p *profiles) addLearner(b *Baseline, m *Measure, limit *metric.LabelLimit)
 	if len(l.Per) > 0 {
 		l.limit = limit
 		l.byItem = map[subjectKey]*subject{}
-		limit.OnRetire(p.pairs, func(pair metric.Pair, item string) { p.remove(l, subjectKey{pair, item}) })
+		limit.OnRetire(p.pairs, func(pair metric.Pair, item string) { p.remove(l.find(subjectKey{pair, item})) })
 	}
 }
 
@@ -136,6 +150,7 @@ func (p *profiles) advance(now int64) {
 
 // count observes a fact. The modules must have counted it, because they admit new tools and segments.
 func (p *profiles) count(f *session.Fact) {
+	p.noteEvidence(f)
 	if p.stopped {
 		return
 	}
@@ -154,7 +169,8 @@ func (p *profiles) observeChat(l *learner, chat *session.Chat, clock int64) {
 	if count == 0 {
 		return
 	}
-	if s := p.admit(l, chat.Pair, chat.Segment); s != nil {
+	if s := p.admit(l, chat.Pair, chat.Segment); s != nil && p.isReported(s, clock) {
+		s.restartIfDue(clock)
 		sum := l.sum.OfEnd(chat)
 		s.Observe(clock, uint32(count), uint32(sum))
 	}
@@ -174,14 +190,12 @@ func (p *profiles) observeEvent(l *learner, f *session.Fact) {
 		item = l.count.Item(f)
 	}
 	s := p.admit(l, f.Pair, item)
-	if s == nil {
-		return
-	}
-	if l.capped && p.sessions.ReachedMaxFailures(f, s.item) {
+	if s == nil || !p.isReported(s, f.Clock) {
 		return
 	}
 	if l.capped && sum > 0 {
-		p.sessions.AddFailure(f, s.item)
+		p.observeFailure(s, f, uint32(count))
+		return
 	}
 	s.Observe(f.Clock, uint32(count), uint32(sum))
 }
@@ -200,7 +214,7 @@ func (p *profiles) admit(l *learner, pair metric.Pair, item string) *subject {
 		return s
 	}
 	isChangingMix := key.item == metric.Other && !l.isPer(&Tool)
-	if isChangingMix || l.isFull() {
+	if isChangingMix || !p.makeRoom(l) {
 		return nil
 	}
 	return p.create(l, key, p.sessions.Clock())
@@ -213,12 +227,36 @@ func (p *profiles) create(l *learner, key subjectKey, start int64) *subject {
 	return s
 }
 
-// BaselinesFull reports whether a bound on the profiles has been reached, so that some new subjects get no baseline.
-func (s *Set) BaselinesFull() bool {
-	return slices.ContainsFunc(s.profiles.learners, (*learner).isFull)
+// makeRoom reports whether a learner can have another profile. At the bound, it removes the profile that has been idle
+// for longest, if that is at least [metric.RetireAfter], and otherwise counts the refusal.
+func (p *profiles) makeRoom(l *learner) bool {
+	q := l.quota
+	if q.used < q.limit {
+		return true
+	}
+	if p.stopped || p.undetected { // the times of the latest observations are not known yet
+		return false
+	}
+	if now := p.sessions.Clock(); now >= q.nextIdle && !p.keepIdle {
+		var oldest *subject
+		for _, s := range p.subjects {
+			if s.learner.quota == q && (oldest == nil || s.LastObserved() < oldest.LastObserved()) {
+				oldest = s
+			}
+		}
+		q.nextIdle = oldest.LastObserved() + int64(metric.RetireAfter)
+		if now >= q.nextIdle {
+			p.remove(oldest)
+			return true
+		}
+	}
+	label := metric.Bot
+	if len(l.Per) > 0 {
+		label = l.Per[0]
+	}
+	p.refused.Inc(p.refused.Row(BaselineDeviation.Name, label.Name))
+	return false
 }
-
-func (l *learner) isFull() bool { return l.quota.used >= l.quota.limit }
 
 func (l *learner) find(key subjectKey) *subject {
 	if l.limit != nil {
@@ -245,13 +283,17 @@ func (p *profiles) add(s *subject) {
 	l.byPair[s.pair] = s
 }
 
-// remove removes the subject of a retired item.
-func (p *profiles) remove(l *learner, key subjectKey) {
-	s := l.byItem[key]
+// remove removes a subject, which may be nil.
+func (p *profiles) remove(s *subject) {
 	if s == nil {
 		return
 	}
-	delete(l.byItem, key)
+	l := s.learner
+	if l.limit != nil {
+		delete(l.byItem, s.subjectKey)
+	} else {
+		l.byPair[s.pair] = nil
+	}
 	i := slices.Index(p.subjects, s)
 	p.subjects = slices.Delete(p.subjects, i, i+1)
 	p.series.remove(s)

@@ -1,6 +1,9 @@
 package collectors
 
-import "github.com/bot-exporter/bot-exporter/collectors/baseline"
+import (
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
 
 // StopBaselines saves time and memory for a caller that does not read the [BaselineMetrics]. Stopped baselines observe
 // nothing, and have no series and no checkpoint section. It must be called before the first message.
@@ -24,7 +27,7 @@ type BaselineSeed struct {
 }
 
 // SeedBaselines lets stopped baselines learn from earlier observations, which must be ordered by time. It skips
-// the bots, channels, tools and segments that the Set does not have.
+// the bots, channels, tools and segments that the Set does not have, and the signals that a bot has never shown.
 func (s *Set) SeedBaselines(seeds []BaselineSeed) {
 	if !s.BaselinesStopped() {
 		return
@@ -32,15 +35,29 @@ func (s *Set) SeedBaselines(seeds []BaselineSeed) {
 	for _, seed := range seeds {
 		l := s.profiles.learner(seed.KPI, seed.Outcome)
 		pair, ok := s.pairs.Find(seed.Bot, seed.Channel)
-		if l == nil || !ok || !s.profiles.stopped && !l.GaugesOnly {
+		if l == nil || !ok {
 			continue
 		}
 		if l.limit != nil && l.limit.Lookup(pair, seed.Item) != seed.Item {
 			continue
 		}
-		if subject := s.profiles.admit(l, pair, seed.Item); subject != nil {
-			subject.Learn(seed.At, seed.Count, seed.Sum)
+		s.profiles.seed(l, pair, seed)
+	}
+}
+
+func (p *profiles) seed(l *learner, pair metric.Pair, seed BaselineSeed) {
+	if p.stopped || l.GaugesOnly {
+		if s := p.admit(l, pair, seed.Item); s != nil && p.isReported(s, seed.At) {
+			s.Learn(seed.At, seed.Count, seed.Sum)
 		}
+		return
+	}
+	// Release 0.7.0 ignored a chat after two failures, so its usual rates can be too low.
+	if s := l.find(subjectKey{pair, seed.Item}); s != nil && l.capped {
+		if s.seeds == nil {
+			s.seeds = baseline.NewProfile(l.Scale)
+		}
+		s.seeds.Learn(seed.At, seed.Count, seed.Sum)
 	}
 }
 
@@ -59,7 +76,12 @@ func (s *Set) StartBaselines() {
 	subjects := make([]*baseline.Subject, len(p.subjects))
 	for i, subject := range p.subjects {
 		subjects[i] = subject.Subject
+		if subject.seeds != nil {
+			subject.Complete(subject.seeds)
+			subject.seeds = nil
+		}
 	}
+	s.eachSignal(p.forgetBeforeSignal)
 	p.monitor.Review(subjects, s.Clock())
 	p.series.addIncidents(s.Clock())
 }

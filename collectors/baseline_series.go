@@ -63,7 +63,7 @@ func (s *Set) AnticipateIncidents(now int64) {
 }
 
 func (lists *seriesLists) remove(s *subject) {
-	for _, list := range []*[]baselineSeries{&lists.counters, &lists.tests, &lists.incidents, &lists.thresholds, &lists.rates} {
+	for _, list := range []*[]baselineSeries{&lists.counters, &lists.tests, &lists.incidents, &lists.bots, &lists.thresholds, &lists.rates} {
 		*list = slices.DeleteFunc(*list, func(series baselineSeries) bool { return series.subject == s })
 	}
 }
@@ -105,7 +105,7 @@ func (p *profiles) newFamilies() []*baselineFamily {
 		}),
 		status(IncidentExplained, incidents, func(s baseline.Status) float64 { return s.Explained }),
 		gauge(ThresholdApplies, &p.series.thresholds, func(s baselineSeries, now int64) float64 {
-			return float64(oneIf(s.At(now).ThresholdApplies(now)))
+			return float64(oneIf(p.thresholdApplies(s.subject, now)))
 		}),
 		gauge(RecentRate, &p.series.rates, baselineSeries.Recent),
 		gauge(BaselineLearning, &p.series.bots, func(s baselineSeries, _ int64) float64 { return float64(oneIf(s.IsLearning())) }),
@@ -188,4 +188,25 @@ func (f *baselineFamily) Read(dst []float64, now int64) []float64 {
 		dst = append(dst, f.value(s, now))
 	}
 	return dst
+}
+
+// overflowFamily exports [LabelOverflow] with further series for the observations that found no room for a profile. Like the
+// profiles, those series can differ between replicas, so neither the digest nor Config.MaxSeries includes them.
+type overflowFamily struct {
+	*metric.SparseCounterVec
+	profiles *profiles
+}
+
+func (f overflowFamily) Len() int { return f.SparseCounterVec.Len() + f.profiles.refused.Len() }
+
+func (f overflowFamily) Labels(dst []string, i int) []string {
+	if own := f.SparseCounterVec.Len(); i >= own {
+		return f.profiles.refused.Labels(dst, i-own)
+	}
+	return f.SparseCounterVec.Labels(dst, i)
+}
+
+func (f overflowFamily) Read(dst []float64, now int64) []float64 {
+	dst = f.SparseCounterVec.Read(dst, now)
+	return f.profiles.refused.Read(dst, now)
 }

@@ -20,7 +20,7 @@ type Baseline struct {
 	GaugesOnly bool
 
 	kinds  []event.Kind // kinds of the events that are observed; empty if closed chats are observed instead
-	capped bool         // whether MaxFailuresPerChat applies
+	capped bool         // a chat can have many failures, so profiles.observeFailure limits its influence
 }
 
 // Measure is a quotient that a [Baseline] learns. Its denominator counts the observations, and its numerator sums
@@ -28,6 +28,9 @@ type Baseline struct {
 type Measure struct {
 	KPI     KPI
 	Outcome string // value of the label outcome, which distinguishes the measures of one baseline
+
+	needs       evidence // the measure is learned only once the bot has shown this signal
+	changesWith evidence // the measure, which observes closed chats, is learned again when the bot first shows this signal
 }
 
 // Direction returns the way in which the KPI moves in the incidents that a test finds.
@@ -44,9 +47,6 @@ var (
 	onlyWorse = []baseline.Test{baseline.Worse}
 	llmOutage = []string{"llm_errors"}
 )
-
-// MaxFailuresPerChat is the number of failures, such as fallbacks, after which a baseline ignores the rest of a chat.
-const MaxFailuresPerChat = session.MaxFailures
 
 // Metrics that compare KPIs with their usual values. They belong to no module.
 var (

@@ -3,6 +3,7 @@ package collectors
 import (
 	"fmt"
 	"hash/crc32"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -68,7 +69,8 @@ func (r *baselineRun) observed(subject string) string {
 
 var (
 	userMessage = event.Event{Kind: event.MessageUser}
-	botMessage  = event.Event{Kind: event.MessageBot}
+	botMessage  = event.Event{Kind: event.MessageBot, NotFallback: true}
+	handover    = event.Event{Kind: event.HandoverRequested, Via: event.ViaTicket}
 	chatEnd     = event.Event{Kind: event.ChatEnded}
 	thumbUp     = event.Event{Kind: event.FeedbackGiven, Rating: event.Positive}
 	thumbDown   = event.Event{Kind: event.FeedbackGiven, Rating: event.Negative}
@@ -112,80 +114,11 @@ func TestBaselineSeriesAppearTogetherAtZero(t *testing.T) {
 	require.Len(t, all, r.set.Samples()+len(BaselineCounters)+len(gauges), "the series limit excludes the baselines")
 }
 
-func TestOneChatAddsAtMostTwoFailures(t *testing.T) {
-	for subject, c := range map[string]struct{ good, bad event.Event }{
-		"fallback":           {botMessage, event.Event{Kind: event.MessageBot, Fallback: true}},
-		"negative_feedback":  {thumbUp, thumbDown},
-		"llm_errors":         {llmCall("m", "", "USD"), llmCall("m", "timeout", "USD")},
-		"tool_errors search": {callOf("search", ""), callOf("search", "timeout")},
-	} {
-		t.Run(subject, func(t *testing.T) {
-			r := newBaselineRun(Defaults())
-			r.train(c.good)
-			r.send("angry", userMessage, c.good, c.bad, c.good, c.bad, c.good, c.bad)
-			require.Equal(t, "2 of 4", r.observed(subject))
-
-			r.replayer = r.restarted(t)
-			r.set = r.set.Reconfigure(Defaults())
-			r.send("angry", c.bad, chatEnd, c.bad)
-			require.Equal(t, "2 of 4", r.observed(subject), "after a restart and the end of the chat")
-
-			r.send("other", userMessage, c.bad)
-			require.Equal(t, "3 of 5", r.observed(subject), "another chat")
-
-			r.wait(time.Minute)
-			r.send("angry", userMessage, c.bad, c.bad, c.bad)
-			require.Equal(t, "5 of 7", r.observed(subject), "a new chat with the same ID")
-		})
-	}
-}
-
-func TestLateRatingsAreCapped(t *testing.T) {
-	r := newBaselineRun(Defaults())
-	r.train(thumbUp)
-	r.send("c", userMessage, thumbDown, chatEnd)
-	for range 3 {
-		r.wait(day)
-		r.send("c", thumbDown)
-	}
-	require.Equal(t, "2 of 2", r.observed("negative_feedback"))
-}
-
-func TestCapOnCalls(t *testing.T) {
-	failed := callOf("search", "timeout")
-	for name, c := range map[string]struct {
-		send func(r *baselineRun)
-		want string
-	}{
-		"does not apply without a chat": {func(r *baselineRun) { r.send("", failed, failed, failed) }, "3 of 3"},
-		"is separate for each tool and KPI": {func(r *baselineRun) {
-			r.send("c", callOf("orders", "timeout"), callOf("orders", "timeout"), thumbDown, thumbDown, failed)
-		}, "1 of 1"},
-		"lasts while the chat is open": {func(r *baselineRun) {
-			for range 6 {
-				r.send("c", userMessage, failed)
-				r.wait(20 * time.Minute)
-			}
-		}, "2 of 2"},
-		"ends after the idle timeout if the bot reports only calls": {func(r *baselineRun) {
-			r.send("c", failed, failed, failed)
-			r.wait(Defaults().Session.IdleTimeout)
-			r.send("c", failed, failed, failed)
-		}, "4 of 4"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			r := newBaselineRun(Defaults())
-			r.train(callOf("search", ""))
-			c.send(r)
-			require.Equal(t, c.want, r.observed("tool_errors search"))
-		})
-	}
-}
-
 func TestSegmentBaselinesObserveEngagedChatsOfNamedSegments(t *testing.T) {
 	cfg := Defaults()
 	cfg.MaxSegments = 1
 	r := newBaselineRun(cfg)
+	r.send("first escalation", userMessage, handover, chatEnd)
 	r.train(inSegment("gold"), botMessage, chatEnd)
 	r.send("contained", inSegment("gold"), botMessage, chatEnd)
 	r.send("abandoned", inSegment("gold"), chatEnd)
@@ -235,6 +168,50 @@ func TestToolsDoNotDisplaceTheBaselinesOfBots(t *testing.T) {
 	require.Len(t, baselineValues(r.set, BaselineObserved), maxItemProfiles)
 	r.send("c", botMessage)
 	require.Contains(t, baselineValues(r.set, BaselineObserved), "fallback")
+}
+
+func TestBoundOnProfilesCountsRefusalsUntilAProfileIsIdle(t *testing.T) {
+	cfg := Defaults()
+	cfg.Session.MaxJump = 2 * metric.RetireAfter
+	r := newBaselineRun(cfg)
+	r.send("c", callOf("in use", ""), inSegment("idle"), chatEnd)
+	stopped := newBaselineRun(cfg) // stands for a replica whose baselines start later
+	stopped.set.StopBaselines()
+	stopped.send("c", callOf("in use", ""), inSegment("idle"), chatEnd)
+	call := func(tool string) []string {
+		r.set = r.restarted(t).set.Reconfigure(cfg)
+		r.set.profiles.items.limit = 3
+		r.send("", callOf(tool, ""))
+		return slices.Sorted(maps.Keys(baselineValues(r.set, BaselineObserved)))
+	}
+	const refused = `bot_label_overflow_total{label="tool",metric="bot_baseline_deviation"}`
+
+	require.NotContains(t, call("new"), "tool_errors new")
+	stopped.send("", callOf("new", ""))
+	requireSameSections(t, encodeSections(stopped.set.smallSections()), encodeSections(r.set.smallSections()))
+	require.Equal(t, stopped.set.Samples(), r.set.Samples())
+	r.wait(metric.RetireAfter - 1)
+	call("in use")
+	require.NotContains(t, call("new"), "tool_errors new")
+	require.EqualValues(t, 2, series(r.set, r.stored)[refused])
+
+	r.wait(1)
+	require.Equal(t, []string{"abandonment", "handover", "segment_outcome idle abandoned", "tool_errors in use", "tool_errors new"}, call("new"))
+	require.NotZero(t, r.set.Removals())
+	require.EqualValues(t, 2, series(r.set, r.stored)[refused])
+}
+
+func TestIdleBotMakesRoomAndCanReturn(t *testing.T) {
+	cfg := Defaults()
+	cfg.Session.MaxJump = 2 * metric.RetireAfter
+	r := newBaselineRun(cfg)
+	r.set.profiles.bots.limit = 1
+	for _, bot := range []string{"1", "2", "1"} {
+		r.wait(metric.RetireAfter)
+		r.send("", event.Event{Kind: event.LLMCalled, Bot: bot})
+		require.Contains(t, series(r.set, r.stored), `bot_baseline_learning{bot="b`+bot+`",channel="web",evaluator="",kpi="llm_errors",outcome="",segment="",tool=""}`)
+		require.Equal(t, map[string]float64{"llm_errors": 1}, baselineValues(r.set, BaselineLearning))
+	}
 }
 
 func TestBoundOnProfilesFitsTheDefaultSeriesLimit(t *testing.T) {

@@ -121,7 +121,7 @@ var (
 			Name: "fallback", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Causes: llmOutage, Aftermath: time.Hour,
 			Threshold: baseline.Threshold{Value: 0.2, Window: time.Hour, Exempts: baseline.FewChats},
 		},
-		Measures: []Measure{{KPI: FallbackRate}},
+		Measures: []Measure{{KPI: FallbackRate, needs: hasFallbacks}},
 		kinds:    []event.Kind{event.MessageBot}, capped: true,
 	}
 	AbandonmentBaseline = &Baseline{
@@ -129,7 +129,7 @@ var (
 			Name: "abandonment", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Causes: llmOutage, Aftermath: time.Hour,
 			Threshold: baseline.Threshold{Value: 0.3, Window: 6 * time.Hour},
 		},
-		Measures: []Measure{{KPI: AbandonedChats}},
+		Measures: []Measure{{KPI: AbandonedChats, changesWith: hasFallbacks}},
 	}
 )
 

@@ -167,7 +167,7 @@ func (s *Set) Reconfigure(cfg Config) *Set {
 // sections were saved with. A module or metric that is missing from the checkpoint is assumed to be
 // new and starts at zero. An error names the section that could not be loaded.
 func (s *Set) Restore(saved []RawSection) error {
-	return s.restore(saved, func(read sectionReader) error {
+	err := s.restore(saved, func(read sectionReader) error {
 		if err := s.sessions.Restore(read); err != nil {
 			return err
 		}
@@ -176,6 +176,12 @@ func (s *Set) Restore(saved []RawSection) error {
 		}
 		return s.profiles.restore(has, read)
 	})
+	if err != nil {
+		return err
+	}
+	// Older checkpoints have no signals.
+	s.eachSignal(func(bot string, signal evidence, _ float64) { s.profiles.shown[bot] |= signal })
+	return nil
 }
 
 // sectionReader decodes the named checkpoint section by passing it to the get callback. It fails if

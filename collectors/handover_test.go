@@ -106,7 +106,7 @@ func TestAnonymousRequestIsCreditedToNextUser(t *testing.T) {
 func TestHandoverBaselineObservesTheFirstRequestAtOnce(t *testing.T) {
 	request := event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover}
 	r := newBaselineRun(Defaults())
-	r.train(userMessage)
+	r.train(userMessage, request)
 	r.send("not started", botMessage)
 	r.send("c", userMessage, userMessage)
 	assert.Equal(t, "0 of 1", r.observed("handover"))

@@ -136,7 +136,9 @@ func TestGaugesDoNotDependOnRestartsOrScrapes(t *testing.T) {
 }
 
 func TestCheckpointWithoutDetectorsKeepsItsCountersAndIncident(t *testing.T) {
-	r := newTrainedRun(Defaults())
+	r := newBaselineRun(Defaults())
+	r.send("first fallback", userMessage, fallback, chatEnd)
+	r.chat(3*24*6, 10*time.Minute, healthyChat...)
 	r.chat(100, 2*time.Minute, llmDownChat...)
 	counters := baselineValues(r.set, BaselineExpected)
 	released := slices.DeleteFunc(encodeSections(r.set.Sections()), func(s RawSection) bool { return s.Name == DetectorsSection })

@@ -38,6 +38,7 @@ func (s *Set) RetiredFamilies() (list []metric.Family) {
 // number of events and needs their whole history. Such a Set must not be saved.
 func (s *Set) KeepRetiredSeries() {
 	s.pairs.KeepRetiredSeries()
+	s.profiles.keepIdle = true
 	s.profiles.room = func() int { return math.MaxInt }
 }
 

@@ -48,13 +48,19 @@ var SegmentBaseline = &Baseline{
 		// A chat with a handover can close four hours after its last message.
 		Causes: []string{"llm_errors", "handover", "abandonment"}, Aftermath: 5 * time.Hour,
 	},
-	Per:      []metric.Label{Segment, SegmentChats.Label("outcome")},
-	Measures: []Measure{segmentMeasure(session.Escalated), segmentMeasure(session.Abandoned)},
+	Per: []metric.Label{Segment, SegmentChats.Label("outcome")},
+	Measures: []Measure{
+		segmentMeasure(session.Escalated, Measure{needs: hasEscalations, changesWith: hasHandovers}),
+		segmentMeasure(session.Abandoned, Measure{changesWith: hasFallbacks}),
+	},
 }
 
-func segmentMeasure(outcome session.Outcome) Measure {
+// segmentMeasure completes m as the measure of an outcome.
+func segmentMeasure(outcome session.Outcome, m Measure) Measure {
 	chats := ChatTally(outcome.String(), func(c *session.Chat) bool { return c.Outcome == outcome })
-	return Measure{KPI: segmentRate(outcome).perChat(chats, engagedChats), Outcome: outcome.String()}
+	m.KPI = segmentRate(outcome).perChat(chats, engagedChats)
+	m.Outcome = outcome.String()
+	return m
 }
 
 var segmentTable = breakdown("Segments",

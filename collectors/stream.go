@@ -35,7 +35,7 @@ var (
 		"Number of messages that were removed from the stream before the exporter read them.")
 	LabelOverflow = metric.StreamCounter("bot_label_overflow_total",
 		"Number of increments that were counted under __other__ because a cardinality limit was reached. The metric label is '*' "+
-			"if all metrics are affected.",
+			"if all metrics are affected, and 'bot_baseline_deviation' for observations that found no room for a baseline.",
 		metric.Label{Name: "metric"}, metric.Label{Name: "label"})
 )
 

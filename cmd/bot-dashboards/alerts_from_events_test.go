@@ -185,9 +185,12 @@ func alertCases() map[string]alertCase {
 	}
 }
 
-func TestAlertsFromEvents(t *testing.T) {
+func TestAlertsFromEvents(t *testing.T) { checkAlertCases(t, alertCases()) }
+
+func checkAlertCases(t *testing.T, cases map[string]alertCase) {
+	t.Helper()
 	files := requiredRules(t, rules.Defaults())
-	for name, c := range alertCases() {
+	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			if c.until > on(2, 0) {
 				testutil.Slow(t)

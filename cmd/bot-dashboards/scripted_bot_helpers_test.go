@@ -31,6 +31,8 @@ type chats struct {
 	llmError            float64 // of each of a chat's two calls
 	csat, changedCSAT   float64 // averages of a chat's first and second rating, or 0 if it has none
 	score               float64 // average evaluation score, or 0 if a chat has none
+
+	more func(b *scriptedBot, add func(event.Kind) *event.Event) // adds further events to each chat
 }
 
 // phase changes the chats of a bot at some times.
@@ -129,6 +131,9 @@ func (b *scriptedBot) addChat(c chats, at time.Time) {
 		e := add(event.EvaluationGiven)
 		e.Evaluator, e.HasGrade = "tone", true
 		e.Grade = uint64(1e9 * (c.score + 0.3*(b.random.Float64()-0.5)))
+	}
+	if c.more != nil {
+		c.more(b, add)
 	}
 	add(event.ChatEnded)
 }

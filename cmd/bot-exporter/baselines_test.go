@@ -3,6 +3,7 @@ package main
 import (
 	"os/exec"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -23,6 +24,9 @@ func TestBaselinesAreSeededOnceAfterEachUpgrade(t *testing.T) {
 	for name, commit := range map[string]string{"release without a history": "2a2225f3", "release with a history": "d7ee0c6a"} {
 		t.Run(name, func(t *testing.T) {
 			p, storage := newPastDays(t, "UTC"), "--storage.path="+t.TempDir()
+			e := event.New(event.HandoverRequested, "/shop", "first handover", p.day(0))
+			e.Bot, e.Channel, e.Chat = "shop", "web", e.ID
+			p.messages = slices.Insert(p.messages, 0, embedded.Message{Subject: "bot.events.shop.web", Stored: p.day(0), Data: e.AppendJSON(nil, "")})
 			released := proctest.BuildRelease(t, commit, t.TempDir())
 			for _, day := range []float64{10, 20} { // the second round begins with a rollback
 				broker, before := p.broker(day)
@@ -87,6 +91,43 @@ func TestIncidentOutlastsAnUpgradeAndARollback(t *testing.T) {
 		d.waitForSequence(n)
 		require.Zero(t, d.Stop(syscall.SIGTERM))
 	}
+}
+
+func TestUpgradeKeepsHabitualRetriesAndANewSignalUsual(t *testing.T) {
+	p, storage := newPastDays(t, "UTC"), "--storage.path="+t.TempDir()
+	p.messages = nil
+	chat := 0
+	for at := p.day(18); at.Before(p.day(29)); at = at.Add(10 * time.Minute) {
+		chat++
+		kinds := []event.Kind{event.MessageUser, event.ToolCalled, event.ToolCalled}
+		failure := ""
+		if chat%5 == 0 {
+			kinds = append(kinds, slices.Repeat([]event.Kind{event.ToolCalled}, 10)...)
+			failure = "timeout"
+		}
+		if chat%5 == 0 && at.After(p.day(27)) {
+			kinds = append(kinds, event.HandoverRequested)
+		}
+		for _, kind := range kinds {
+			e := event.New(kind, "/shop", strconv.Itoa(len(p.messages)), at)
+			e.Bot, e.Channel, e.Chat, e.User = "shop", "web", strconv.Itoa(chat), "ann"
+			e.Tool, e.Error = "search", failure
+			p.messages = append(p.messages, embedded.Message{Subject: "bot.events.shop.web", Stored: at, Data: e.AppendJSON(nil, "")})
+		}
+	}
+	released := proctest.BuildRelease(t, "ac85965a", t.TempDir())
+	broker, n := p.broker(27)
+	d := waitForListener(t, proctest.Start(t, exec.Command(released, storage, broker, "--web.listen-address=127.0.0.1:0")))
+	d.waitForSequence(n)
+	require.Zero(t, d.Stop(syscall.SIGTERM))
+
+	broker, n = p.broker(29)
+	d = startServe(t, storage, broker)
+	d.waitForSequence(n)
+	for _, kpi := range []string{`kpi="tool_errors"`, `kpi="handover"`} {
+		require.Positive(t, d.value(collectors.RecentRate.Name, kpi), kpi)
+	}
+	require.NotContains(t, d.kpis(), collectors.IncidentStart.Name+"{")
 }
 
 func TestReplayAndBackfillWriteTheSameBaselines(t *testing.T) {

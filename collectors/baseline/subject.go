@@ -79,6 +79,9 @@ type state struct {
 	// overdue is the number of failures that the observations up to that minute are still expected to have.
 	overdue   float64
 	detectors [MaxTests]detector // for each of Spec.Tests
+
+	// FailurePairs is the number of pairs of failures in the same chat, since the KPI was last usual. The caller counts and stores it.
+	FailurePairs uint64
 }
 
 // Totals returns the counters of the subject's profile.
@@ -167,6 +170,7 @@ func (s *Subject) judge() (opened bool) {
 		s.overdue = late.after
 	}
 	s.judged = minute
+	s.allowForClusters(&latest)
 
 	for i, test := range s.spec.Tests {
 		switch test {
@@ -180,7 +184,21 @@ func (s *Subject) judge() (opened bool) {
 		}
 		opened = opened || s.detectors[i].incident.opened == minute
 	}
+	if !s.hasOpenIncident() && s.detectors[0].runs[0].isEmpty() {
+		s.FailurePairs = 0
+	}
 	return opened
+}
+
+// allowForClusters raises the variance during an incident whose failures cluster in chats. Otherwise, the pause between two
+// such chats would pass for a recovery.
+func (s *Subject) allowForClusters(latest *evidence) {
+	in := &s.detectors[0].incident
+	if s.FailurePairs == 0 || !in.isOpen() || latest.count == 0 {
+		return
+	}
+	dispersion := 1 + 2*float64(s.FailurePairs)/in.observed
+	latest.variance = max(latest.variance, dispersion*latest.count*variance(latest.expected/latest.count))
 }
 
 // compare converts observations and their usual value to the scale from 0 (best) to 1 (worst).

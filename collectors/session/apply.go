@@ -202,7 +202,6 @@ func (t *State) update(f *Fact, i uint32, c *chat, key uint64) {
 		t.ratings.csat.Delete(key) // a new chat can be rated afresh, so forget the CSAT rating of the last chat with this ID
 		t.segments.closed.Delete(key)
 		t.failures.chats.Delete(key)
-		c.fewFailures = true
 	}
 	switch f.Kind {
 	case event.MessageUser:

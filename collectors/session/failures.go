@@ -1,17 +1,18 @@
 package session
 
 import (
+	"math"
+	"time"
+
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
 // FailuresSection is the name of the checkpoint section that holds the failures of chats. Releases up to 0.6.0 do
 // not write it, and they ignore it when they read a checkpoint.
 const FailuresSection = "session.failures"
-
-// MaxFailures is the limit that [State.ReachedMaxFailures] checks.
-const MaxFailures = 2
 
 // maxFailureRecords limits each table of failures. At the limit, the oldest record is forgotten.
 const maxFailureRecords = 1 << 17
@@ -20,69 +21,88 @@ const maxFailureRecords = 1 << 17
 // Like ratings, the counts outlast their chat. Chats without failures need no memory.
 type failures struct {
 	// chats assigns a serial number to the key of each chat that had a failure. Deleting that record resets all counts of the chat.
-	chats  table.LRU[uint64]
-	counts table.LRU[failureCount] // see hasher.failure for the keys
-	serial uint64                  // the last number assigned
+	chats table.LRU[uint64]
+	// counts holds the failures of each chat, and the records of peers and of untested failures. See hasher.failure for the keys.
+	counts table.LRU[failureCount]
+	serial uint64 // the last number assigned
 }
 
 // failureCount is a number of failures. It is valid only while its chat has the same serial number.
 type failureCount struct{ serial, n uint64 }
 
-// ReachedMaxFailures reports whether AddFailure was called MaxFailures times for the chat and the event kind of the latest
-// Fact. The item, such as a tool, subdivides the counts and may be empty.
-func (t *State) ReachedMaxFailures(f *Fact, item string) bool {
+// AddFailure counts the event of the latest Fact as a failure of its chat. The item, such as a tool, subdivides the counts and
+// may be empty. It returns the chat's number of failures of that kind, which is 1 without a chat. If that number is between 2 and
+// the limit, it also returns how many other chats have recently reached it.
+func (t *State) AddFailure(f *Fact, item string, limit uint64) (n uint64, peers float64) {
 	if f.Chat == "" {
-		return false
-	}
-	if i := t.openChatOf(f); i != 0 && t.chats.At(i).fewFailures {
-		return false
-	}
-	serial, _, ok := t.failures.chats.Get(t.keyOf(f))
-	if !ok {
-		return false
-	}
-	count, at, _ := t.failures.counts.Get(t.hash.failure(t.keyOf(f), f.Kind, item))
-	return count.serial == serial && count.n >= MaxFailures && at > t.failureCutoff(f)
-}
-
-// openChatOf returns the index of the event's chat, or 0 if that chat is not open. Unlike Fact.chat, it also works for calls.
-func (t *State) openChatOf(f *Fact) uint32 {
-	if f.Kind.Has(event.Standalone) {
-		return t.chats.Get(t.keyOf(f))
-	}
-	return f.chat
-}
-
-// AddFailure counts the event of the latest Fact as a failure of its chat, if it has a chat.
-func (t *State) AddFailure(f *Fact, item string) {
-	if f.Chat == "" {
-		return
+		return 1, 0
 	}
 	serial := t.failures.chats.Touch(t.keyOf(f), t.clock, t.clock-t.ratings.window)
 	if *serial == 0 {
 		t.failures.serial++
 		*serial = t.failures.serial
 	}
-	count := t.failures.counts.Touch(t.hash.failure(t.keyOf(f), f.Kind, item), t.clock, t.failureCutoff(f))
+	count := t.touchCount(t.hash.failure(t.keyOf(f), f.Kind, item), t.failureCutoff(f))
 	if count.serial != *serial {
 		*count = failureCount{serial: *serial}
 	}
 	count.n++
-	if i := t.openChatOf(f); i != 0 && count.n >= MaxFailures {
-		t.chats.Edit(i).fewFailures = false
-	}
+	n = count.n
 	if t.failures.chats.Len() > maxFailureRecords {
 		t.failures.chats.DropOldest()
 	}
-	if t.failures.counts.Len() > maxFailureRecords {
+	if n == 1 || n > limit {
+		return n, 0
+	}
+	return n, t.addPeer(f, item, n)
+}
+
+// addPeer records that a chat has had n failures, and returns the number of other chats that did so before. Their weight
+// halves every hour. The record holds the key of the latest chat and the bits of the total weight.
+func (t *State) addPeer(f *Fact, item string, n uint64) (peers float64) {
+	key := t.pairKey(f.Pair, f.Kind, item, n)
+	latest, at, _ := t.failures.counts.Get(key)
+	if latest.serial == t.keyOf(f) { // a chat is not its own peer, even after a pause
+		return 0
+	}
+	peers = math.Float64frombits(latest.n) * math.Exp2(-time.Duration(t.clock-at).Hours())
+	*t.touchCount(key, 0) = failureCount{t.keyOf(f), math.Float64bits(peers + 1)}
+	return peers
+}
+
+// AddUntested records that the event of the latest Fact is a failure that its baseline does not test, and adds n to the
+// total of the current hour.
+func (t *State) AddUntested(f *Fact, item string, n uint64) {
+	t.touchCount(t.pairKey(f.Pair, f.Kind, item, uint64(t.clock/int64(time.Hour))), 0).n += n
+}
+
+// Untested returns the total of AddUntested in the hours from one time to another, and whether it was called in those hours.
+func (t *State) Untested(pair metric.Pair, kind event.Kind, item string, from, until int64) (total float64, found bool) {
+	for hour := from / int64(time.Hour); hour <= until/int64(time.Hour); hour++ {
+		count, _, ok := t.failures.counts.Get(t.pairKey(pair, kind, item, uint64(hour)))
+		total += float64(count.n)
+		found = found || ok
+	}
+	return total, found
+}
+
+// pairKey returns the key of a record that belongs to no chat. The index is a number of failures or an hour, which is much higher.
+func (t *State) pairKey(pair metric.Pair, kind event.Kind, item string, index uint64) uint64 {
+	return t.hash.failure(uint64(pair)<<32|index, kind, item)
+}
+
+// touchCount returns a record for writing, after resetting it if it was last changed at or before the cutoff.
+func (t *State) touchCount(key uint64, cutoff int64) *failureCount {
+	if t.failures.counts.Len() >= maxFailureRecords {
 		t.failures.counts.DropOldest()
 	}
+	return t.failures.counts.Touch(key, t.clock, cutoff)
 }
 
 // failureCutoff returns the time at or before which a count has expired. If a bot reports only calls, no
 // event ever starts another chat with the same ID, so the idle timeout stands in for the end of the chat.
 func (t *State) failureCutoff(f *Fact) int64 {
-	if f.Kind.Has(event.Standalone) && t.openChatOf(f) == 0 {
+	if f.Kind.Has(event.Standalone) && t.chats.Get(t.keyOf(f)) == 0 {
 		return t.clock - int64(t.chats.timeouts[t.chats.classOf(f.Channel)])
 	}
 	return t.clock - t.ratings.window

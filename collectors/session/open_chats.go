@@ -34,7 +34,6 @@ type chat struct {
 	topic       topic // most recently reported topic
 	flags       chatFlags
 	class       uint8 // index of the channel's idle timeout in chats.timeouts
-	fewFailures bool  // if set, the chat has not reached MaxFailures; a cache that saves a lookup and is not checkpointed
 }
 
 // pending holds the times of an event that is waiting to be matched with another event. There are

@@ -116,7 +116,7 @@ func kpiAlerts() []alertSpec {
 			meaning: "A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand " +
 				"the user.",
 			baseline: collectors.FallbackBaseline, affected: "bot messages were fallbacks",
-			manyPerChat: true, exempt: ", or if very few chats raise the rate",
+			exempt: ", or if very few chats raise the rate",
 		}.highOrUnusual).explainedBy(llmErrors),
 		alert("BotChatsAbandoned", Rate{Share: Share{
 			Common: Common{Severity: warning, For: 15 * minute}, Windows: []Duration{6 * hour},
@@ -145,7 +145,7 @@ func kpiAlerts() []alertSpec {
 			parts:    "were negative (thumbs down)",
 			meaning:  "A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).",
 			baseline: collectors.FeedbackBaseline, affected: "feedback ratings were negative",
-			manyPerChat: true, exempt: ", or if very few chats raise the rate",
+			exempt: ", or if very few chats raise the rate",
 		}.highOrUnusual).explainedBy(llmErrors),
 
 		// Satisfaction
@@ -196,7 +196,7 @@ func kpiAlerts() []alertSpec {
 			cause: cause{collectors.FailedLLMCalls.Numerator, collectors.LLMCalls.Label("model"),
 				`Compared with yesterday, errors increased most for the model "%s".`},
 			baseline: collectors.LLMErrorBaseline, affected: "LLM calls failed",
-			manyPerChat: true,
+			exempt: ", or if very few chats raise the rate",
 		}.highOrUnusual),
 		alert("BotModelCostHigh", Spend{
 			Common: Common{Severity: warning, For: 30 * minute}, Window: day, Weeks: 2, Factor: 2, Above: 5, MinCount: 100,
@@ -213,7 +213,7 @@ func kpiAlerts() []alertSpec {
 			per:      []metric.Label{collectors.Tool},
 			prefix:   "Tool {{ $labels.tool }} of " + botChannelText + ": ",
 			baseline: collectors.ToolErrorBaseline, affected: "calls failed",
-			manyPerChat: true,
+			exempt: ", or if very few chats raise the rate",
 		}.highOrUnusual),
 
 		// Quality

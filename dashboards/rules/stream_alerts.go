@@ -63,10 +63,10 @@ func streamAlerts() []alertSpec {
 		}, countAbove(collectors.All(collectors.LabelOverflow), collectors.LabelOverflow.Labels...), Alert{
 			Suffix: "label",
 			Summary: "Job {{ $labels.job }}: label {{ $labels.label }} of {{ $labels.metric }} has reached its cardinality " +
-				"limit, so new values are counted as __other__.",
-			Description: "The number of updates to {{ $labels.metric }} that were counted under {{ $labels.label }}=\"__other__\" " +
-				"in the last {window:words} is {{ $value | printf \"%.0f\" }}. Totals are still exact, but breakdowns by " +
-				"this label do not show the newest values.",
+				"limit, so new values get no series of their own.",
+			Description: "The number of updates to {{ $labels.metric }} that exceeded the limit " +
+				"in the last {window:words} is {{ $value | printf \"%.0f\" }}. Totals are still exact, but breakdowns and alerts by " +
+				"this label miss the newest values.",
 			Meaning:   "A label has reached its cardinality limit, so new label values are counted together as `__other__`.",
 			Threshold: "label values were replaced by `__other__` more than {above} times in the last {window}",
 		}).namedAs("BotSeriesNearLimit"),

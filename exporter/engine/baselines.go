@@ -47,21 +47,15 @@ func (e *Engine) SeedBaselines(ctx context.Context, listStored func() ([]history
 	e.log.Info("seeded the baselines from the report history", "files", files, "took", time.Since(start).Round(time.Millisecond))
 }
 
-// warnIfBaselinesFull logs each warning at most once in a process. The caller must hold e.mu.
-func (e *Engine) warnIfBaselinesFull() {
-	const manual = "deploy/docs/reference/metrics.md#series-limit"
-	if !e.baselinesFull && e.set.BaselinesFull() {
-		e.baselinesFull = true
-		e.log.Warn("reached the maximum number of baselines; alerts cannot learn the usual values of further tools, segments, evaluators or bots",
-			"see", manual)
-	}
+// warnIfGaugesOmitted logs its warning at most once in a process. The caller must hold e.mu.
+func (e *Engine) warnIfGaugesOmitted() {
 	if e.gaugesOmitted {
 		return
 	}
 	if omitted := e.set.OmittedGauges(); omitted != nil {
 		e.gaugesOmitted = true
 		e.log.Warn("no room for all gauges that the alerts read; raise limits.series and the sample_limit of the scrape job",
-			"omitted", omitted, "see", manual)
+			"omitted", omitted, "see", "deploy/docs/reference/metrics.md#series-limit")
 	}
 }
 

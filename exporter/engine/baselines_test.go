@@ -142,24 +142,6 @@ func TestEraseAndRekeyKeepTheBaselines(t *testing.T) {
 	require.Contains(t, store.newest().Raw, want)
 }
 
-func TestBoundOnBaselinesIsLoggedOnce(t *testing.T) {
-	t.Parallel()
-	const tools = 8000
-	var all []stream.Message
-	for i := range tools + 1 {
-		e := event.New(event.ToolCalled, "/shop", strconv.Itoa(i), time.Date(2026, 3, 2, 6, 0, 0, 0, time.UTC))
-		e.Bot, e.Channel, e.Tool = strconv.Itoa(i/100), "web", e.ID
-		all = append(all, stream.Message{Seq: uint64(i + 1), Time: e.Time, Data: e.AppendJSON(nil, "")})
-	}
-	b := newBroker(all[:tools-2])
-	r := run(t, testConfig(), b, &memoryStore{})
-	for i, want := range []int{0, 1, 1} {
-		b.publish(all[tools-2+i])
-		r.waitLive(b.last())
-		require.Equal(t, want, strings.Count(r.log.String(), "maximum number of baselines"))
-	}
-}
-
 func TestOmittedGaugesAreLoggedOnceAndLeaveTheScrapeIntact(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()

@@ -52,7 +52,6 @@ type Engine struct {
 	rejectionRun    rejectionRun
 	mistakes        *mistakes.Detector
 	traceSummaries  tracesummary.Board
-	baselinesFull   bool // whether the engine has warned about the bound on baselines
 	gaugesOmitted   bool // whether the engine has warned that gauges do not fit into a scrape
 	// requiredCount is the number of messages that must have been applied before KPIs are served. It is
 	// normally the number that the last scrape included, so that no counter appears to decrease
@@ -169,7 +168,7 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 		}
 	}
 	e.recordProgress(b.Batch)
-	e.warnIfBaselinesFull()
+	e.warnIfGaugesOmitted()
 	e.checkpointer.applied(e.position.Seq)
 	if e.status.CaughtUp && len(e.recorder.Finished()) > finishedDays {
 		e.checkpointer.trigger() // Scheduled reports read the finished day from disk soon after midnight.

@@ -14,8 +14,6 @@ import (
 
 // BaselineSeeds yields the observations of the last [baseline.Days] days up to a stream time, file by file and ordered by
 // time. It calls damaged for each file that it cannot read, and skips that file.
-//
-// The history has no chat IDs, so [collectors.MaxFailuresPerChat] does not apply to these observations.
 func BaselineSeeds(files []File, until int64, damaged func(Label, error)) iter.Seq[[]collectors.BaselineSeed] {
 	return func(yield func([]collectors.BaselineSeed) bool) {
 		terms := baselineTerms()

@@ -1,7 +1,10 @@
 package history
 
 import (
+	"fmt"
 	"maps"
+	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -13,6 +16,62 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
+
+func TestSeedingAndCountingGiveSimilarForecasts(t *testing.T) {
+	const upgradeDay, signalDay, chatsPerDay = 15, 6, 200
+	start := time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
+	counted := collectors.New(collectors.Defaults())
+	upgraded := collectors.New(collectors.Defaults())
+	upgraded.StopBaselines()
+	recorder := NewRecorder(upgraded, time.UTC)
+	random := rand.New(rand.NewPCG(1, 1))
+	var before map[[2]string]float64
+	for i := range (upgradeDay + 1) * chatsPerDay {
+		at := start.Add(time.Duration(i)*24*time.Hour/chatsPerDay + time.Second).UnixNano()
+		if i == upgradeDay*chatsPerDay {
+			for seeds := range BaselineSeeds(recorder.Unstored(0), at, func(_ Label, err error) { t.Error(err) }) {
+				upgraded.SeedBaselines(seeds)
+			}
+			upgraded.StartBaselines()
+			upgraded.ServeBaselines()
+			before = baselineTotals(counted)
+		}
+		hasSignals := i >= signalDay*chatsPerDay
+		turn := []event.Event{{Kind: event.ToolCalled, Tool: "search"}, {Kind: event.MessageBot}}
+		turns := 2
+		if random.Float64() < 0.04 {
+			turn[0].Error, turn[1].Fallback = "timeout", hasSignals
+			turns = 8
+		}
+		chat := append([]event.Event{{Kind: event.MessageUser, Segment: "gold"}}, slices.Repeat(turn, turns)...)
+		if hasSignals && random.Float64() < 0.1 {
+			chat = append(chat, event.Event{Kind: event.HandoverRequested, Via: event.ViaTicket})
+		}
+		for k, e := range append(chat, event.Event{Kind: event.ChatEnded}) {
+			e.ID, e.Bot, e.Channel, e.Chat = fmt.Sprint(i, "-", k), "b", "web", strconv.Itoa(i)
+			counted.Apply(at, &e, nil)
+			upgraded.Apply(at, &e, nil)
+		}
+	}
+	have := baselineTotals(upgraded)
+	require.Len(t, have, 6*len(collectors.BaselineCounters))
+	for key, total := range baselineTotals(counted) {
+		require.InEpsilon(t, total-before[key], have[key], 0.1, key)
+	}
+}
+
+// baselineTotals returns the baseline counters by their name and labels.
+func baselineTotals(set *collectors.Set) map[[2]string]float64 {
+	totals := map[[2]string]float64{}
+	for _, f := range set.Families() {
+		if slices.Contains(collectors.BaselineCounters, f.Def()) {
+			for i, v := range f.(metric.Scalars).Read(nil, 0) {
+				totals[[2]string{f.Def().Name, strings.Join(f.Labels(nil, i), " ")}] = v
+			}
+		}
+	}
+	return totals
+}
 
 func TestSeedsEqualTheObservationsOfTheLast28Days(t *testing.T) {
 	chats := [][]event.Event{{

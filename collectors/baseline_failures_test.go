@@ -1,0 +1,135 @@
+package collectors
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+// repeatable holds the events of the baselines in which one chat can fail many times.
+var repeatable = map[string]struct{ good, bad event.Event }{
+	"fallback":           {botMessage, fallback},
+	"negative_feedback":  {thumbUp, thumbDown},
+	"llm_errors":         {llmCall("m", "", "USD"), llmCall("m", "timeout", "USD")},
+	"tool_errors search": {callOf("search", ""), callOf("search", "timeout")},
+}
+
+func times(n int, e event.Event) []event.Event { return slices.Repeat([]event.Event{e}, n) }
+
+func TestRepeatedFailuresAreAnIncidentOnlyInSeveralChats(t *testing.T) {
+	for subject, c := range repeatable {
+		t.Run(subject, func(t *testing.T) {
+			r := newBaselineRun(Defaults())
+			r.chat(5*24, time.Hour, times(4, c.good)...)
+			for _, chat := range []string{"loop", "loop", "tomorrow's loop"} {
+				if chat != "loop" {
+					r.chat(30, time.Hour, times(4, c.good)...)
+				}
+				r.chat(1, 40*time.Minute, times(4, c.good)...)
+				r.send(chat, times(300, c.bad)...)
+				r.set = r.restarted(t).set.Reconfigure(Defaults())
+				require.Empty(t, r.gauge(IncidentStart, time.Minute), chat)
+				require.NotContains(t, r.gauge(ThresholdApplies, time.Minute), subject, chat)
+			}
+
+			r.chat(26, time.Hour, times(4, c.good)...)
+			r.chat(10, 20*time.Minute, times(10, c.bad)...)
+			require.Equal(t, 2+9*10.0, r.gauge(IncidentObserved, time.Minute)[subject+" up"], "all but the repeats of the first chat")
+		})
+	}
+}
+
+func TestPauseBetweenFailingChatsIsNoRecovery(t *testing.T) {
+	good := times(10, callOf("search", ""))
+	r := newBaselineRun(Defaults())
+	r.chat(5*24*6, 10*time.Minute, good...)
+	for range 5 {
+		r.chat(1, 2*time.Minute, times(10, callOf("search", "timeout"))...)
+		r.chat(7, 2*time.Minute, good...)
+	}
+	r.set = r.restarted(t).set
+	r.chat(30, 2*time.Minute, good...)
+	require.Contains(t, r.gauge(IncidentStart, 0), "tool_errors search up")
+	r.chat(300, 2*time.Minute, good...)
+	require.Empty(t, r.gauge(IncidentStart, 0))
+}
+
+func TestThresholdAppliesUnlessOneChatExceedsIt(t *testing.T) {
+	r := newBaselineRun(Defaults())
+	loop := times(10, callOf("search", "timeout"))
+	r.chat(1, 0, loop...)
+	require.Empty(t, r.gauge(ThresholdApplies, time.Hour))
+	require.Contains(t, r.gauge(ThresholdApplies, 2*time.Hour), "tool_errors search", "the window has passed")
+	r.chat(1, time.Minute, loop...)
+	require.Contains(t, r.gauge(ThresholdApplies, 0), "tool_errors search", "another chat has failed")
+}
+
+func TestOneChatAddsAtMostFiftyFailuresToTheCounters(t *testing.T) {
+	for subject, c := range repeatable {
+		t.Run(subject, func(t *testing.T) {
+			r := newBaselineRun(Defaults())
+			r.train(c.good)
+			r.send("angry", userMessage, c.good)
+			r.send("angry", times(51, c.bad)...)
+			require.Equal(t, "50 of 51", r.observed(subject))
+
+			r.set = r.restarted(t).set.Reconfigure(Defaults())
+			r.send("angry", c.bad, chatEnd, c.bad)
+			require.Equal(t, "50 of 51", r.observed(subject), "after a restart and the end of the chat")
+
+			r.send("other", userMessage, c.bad)
+			require.Equal(t, "51 of 52", r.observed(subject), "another chat")
+
+			r.wait(time.Minute)
+			r.send("angry", userMessage, c.bad)
+			require.Equal(t, "52 of 53", r.observed(subject), "a new chat with the same ID")
+		})
+	}
+}
+
+func TestLateRatingsAreCapped(t *testing.T) {
+	r := newBaselineRun(Defaults())
+	r.train(thumbUp)
+	r.send("c", userMessage, thumbDown, chatEnd)
+	for range 3 {
+		r.wait(day)
+		r.send("c", times(20, thumbDown)...)
+	}
+	require.Equal(t, "50 of 50", r.observed("negative_feedback"))
+}
+
+func TestCapOnCalls(t *testing.T) {
+	failed := times(60, callOf("search", "timeout"))
+	for name, c := range map[string]struct {
+		send func(r *baselineRun)
+		want string
+	}{
+		"does not apply without a chat": {func(r *baselineRun) { r.send("", failed...) }, "60 of 60"},
+		"is separate for each tool and KPI": {func(r *baselineRun) {
+			r.send("c", slices.Concat(times(50, callOf("orders", "timeout")), times(50, thumbDown), failed[:1])...)
+		}, "1 of 1"},
+		"lasts while the chat is open": {func(r *baselineRun) {
+			for range 6 {
+				r.send("c", userMessage)
+				r.send("c", failed[:10]...)
+				r.wait(20 * time.Minute)
+			}
+		}, "50 of 50"},
+		"ends after the idle timeout if the bot reports only calls": {func(r *baselineRun) {
+			r.send("c", failed...)
+			r.wait(Defaults().Session.IdleTimeout)
+			r.send("c", failed...)
+		}, "100 of 100"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newBaselineRun(Defaults())
+			r.train(callOf("search", ""))
+			c.send(r)
+			require.Equal(t, c.want, r.observed("tool_errors search"))
+		})
+	}
+}

@@ -1,0 +1,121 @@
+package collectors
+
+import (
+	"slices"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
+)
+
+// evidence is a set of the signals that a bot has shown in any of its channels. Until a bot has shown a signal, a rate of 0%
+// may only mean that the data is missing. Checkpoints store these values.
+type evidence uint8
+
+const (
+	hasHandovers evidence = 1 << iota
+	hasFallbacks
+	hasEscalations
+)
+
+// noteEvidence records the signals that a fact shows.
+func (p *profiles) noteEvidence(f *session.Fact) {
+	for i := range f.Closed {
+		if chat := &f.Closed[i]; chat.Started && chat.Outcome == session.Escalated {
+			p.show(chat.Pair, hasEscalations, f.Clock)
+		}
+	}
+	if f.FirstRequest {
+		p.show(f.Pair, hasHandovers, f.Clock)
+	}
+	if f.NewFallback || f.Kind == event.MessageBot && f.NotFallback {
+		p.show(f.Pair, hasFallbacks, f.Clock)
+	}
+}
+
+// isReported reports whether the bot has shown the signal that a subject needs. If not, the subject must skip its observation
+// at the given time, but is marked as in use.
+func (p *profiles) isReported(s *subject, at int64) bool {
+	bot, _ := p.pairs.Labels(s.pair)
+	if s.learner.needs == 0 || p.shown[bot]&s.learner.needs != 0 {
+		return true
+	}
+	s.Learn(at, 0, 0)
+	return false
+}
+
+// show records a signal. If it is new, the bot's profiles that depend on it start again.
+func (p *profiles) show(pair metric.Pair, signal evidence, clock int64) {
+	// The first fallbacks can be an outage. If so, this many chats open an incident, whereas a healthy rate needs more.
+	const probation = 12
+	bot, _ := p.pairs.Labels(pair)
+	if p.shown[bot]&signal != 0 {
+		return
+	}
+	p.shown[bot] |= signal
+	for _, s := range p.dependents(bot, signal) {
+		if s.learner.needs == signal {
+			s.ForgetBefore(clock + int64(time.Hour))
+		} else {
+			s.restartIn = probation
+		}
+	}
+}
+
+// restartIfDue counts a chat toward the restart of a profile. An open incident delays the restart, because the profile would
+// otherwise learn the incident as usual.
+func (s *subject) restartIfDue(clock int64) {
+	if s.restartIn == 0 || s.HasIncident() {
+		return
+	}
+	s.restartIn--
+	if s.restartIn == 0 {
+		s.ForgetBefore(clock + int64(time.Hour))
+	}
+}
+
+func (p *profiles) dependents(bot string, signal evidence) (list []*subject) {
+	for _, s := range p.subjects {
+		if own, _ := p.pairs.Labels(s.pair); own == bot && (s.learner.needs|s.learner.changesWith)&signal != 0 {
+			list = append(list, s)
+		}
+	}
+	return list
+}
+
+// forgetBeforeSignal removes the hours before a signal first appeared from profiles that were seeded, or that a release
+// up to 0.7.0 has stored. If the total is higher than the profiles remember, the signal is older than they are.
+func (p *profiles) forgetBeforeSignal(bot string, signal evidence, total float64) {
+	dependents := p.dependents(bot, signal)
+	start := p.sessions.Clock()
+	for _, s := range dependents {
+		if n, first := s.Failures(); n > 0 && s.learner.needs == signal {
+			total -= n
+			start = min(start, first)
+		}
+	}
+	if total > 0 {
+		return
+	}
+	for _, s := range dependents {
+		s.ForgetBefore(start)
+	}
+}
+
+// eachSignal visits the signals that the KPI counters have of each bot, with the number of times that they appeared.
+func (s *Set) eachSignal(visit func(bot string, signal evidence, total float64)) {
+	for bit, d := range []*metric.Def{HandoverChats, Fallbacks, ChatsOutcome} { // in the order of the constants
+		signal := evidence(1 << bit)
+		f, _ := s.families[slices.IndexFunc(s.families, func(f metric.Family) bool { return f.Def() == d })].(metric.Scalars)
+		totals := map[string]float64{}
+		for i, n := range f.Read(nil, 0) {
+			if labels := f.Labels(nil, i); n > 0 && (d != ChatsOutcome || labels[2] == session.Escalated.String()) {
+				totals[labels[0]] += n
+			}
+		}
+		for bot, total := range totals {
+			visit(bot, signal, total)
+		}
+	}
+}

@@ -1,0 +1,118 @@
+package collectors
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+var (
+	plainReply = event.Event{Kind: event.MessageBot}
+	plainChat  = []event.Event{inSegment("gold"), plainReply, chatEnd}
+	// chatsWithSignals holds a chat that shows a signal, for each baseline that it affects.
+	chatsWithSignals = map[string][]event.Event{
+		"handover":                       {inSegment("gold"), plainReply, handover, chatEnd},
+		"segment_outcome gold escalated": {inSegment("gold"), {Kind: event.MessageOperator}, chatEnd},
+		"fallback":                       {inSegment("gold"), fallback, chatEnd},
+		"abandonment":                    {inSegment("gold"), fallback, chatEnd},
+		"segment_outcome gold abandoned": {inSegment("gold"), fallback, chatEnd},
+	}
+)
+
+// mixedDays sends 240 chats a day, of which every fifth has the given events.
+func (r *baselineRun) mixedDays(days int, fifth []event.Event) {
+	for range days * 48 {
+		r.chat(1, 6*time.Minute, fifth...)
+		r.chat(4, 6*time.Minute, plainChat...)
+	}
+}
+
+// usualRate returns the rate that the subject expects during another mixed day.
+func (r *baselineRun) usualRate(subject string, fifth []event.Event) float64 {
+	expected := baselineValues(r.set, BaselineExpected)[subject]
+	r.mixedDays(1, fifth)
+	return (baselineValues(r.set, BaselineExpected)[subject] - expected) / 240
+}
+
+// upgrade restores a checkpoint as release 0.7.0 writes it.
+func (r *baselineRun) upgrade(t *testing.T) {
+	t.Helper()
+	released := slices.DeleteFunc(encodeSections(r.set.Sections()), func(s RawSection) bool { return s.Name == DetectorsSection })
+	r.set = New(Defaults())
+	require.NoError(t, r.set.Restore(released))
+	r.set.StartBaselines()
+}
+
+func TestMissingSignalsHaveNoUsualValue(t *testing.T) {
+	r := newBaselineRun(Defaults())
+	r.mixedDays(1, plainChat)
+	subjects := slices.Collect(maps.Keys(r.gauge(BaselineObservations, 0)))
+	require.ElementsMatch(t, []string{"abandonment", "segment_outcome gold abandoned"}, subjects)
+}
+
+func TestSignalThatAppearsLaterIsNoIncident(t *testing.T) {
+	for subject, chat := range chatsWithSignals {
+		for name, upgradeAfter := range map[string]int{"without an upgrade": -1, "after an upgrade": 0, "before an upgrade": 1} {
+			t.Run(subject+" "+name, func(t *testing.T) {
+				r := newBaselineRun(Defaults())
+				if upgradeAfter >= 0 {
+					r.set.profiles.shown["b"] = hasHandovers | hasFallbacks | hasEscalations // release 0.7.0 learns the zeros
+				}
+				r.mixedDays(10, plainChat)
+				if upgradeAfter >= 0 {
+					r.mixedDays(upgradeAfter, chat)
+					counters := baselineValues(r.set, BaselineObservations)
+					r.upgrade(t)
+					require.Equal(t, counters, baselineValues(r.set, BaselineObservations))
+				}
+				r.chat(1, time.Minute, chat...)
+				r.set = r.restarted(t).set.Reconfigure(Defaults())
+				r.mixedDays(1, chat)
+				require.InDelta(t, 0.2, r.usualRate(subject, chat), 0.02)
+				require.Empty(t, baselineValues(r.set, IncidentStart))
+			})
+		}
+	}
+}
+
+func TestTrueRateOfZeroAlertsWhenItBreaks(t *testing.T) {
+	for subject, chat := range chatsWithSignals {
+		t.Run(subject, func(t *testing.T) {
+			r := newBaselineRun(Defaults())
+			for i, e := range chat {
+				e.ID, e.Bot, e.Channel, e.Chat = "app"+strconv.Itoa(i), "b", "app", "in another channel"
+				r.set.Apply(r.stored, &e, nil)
+			}
+			r.mixedDays(10, plainChat)
+			r.upgrade(t)
+			r.mixedDays(2, chat)
+			require.Contains(t, baselineValues(r.set, IncidentStart), subject+" up")
+		})
+	}
+}
+
+func TestUpgradeKeepsTheZerosOfASignalThatIsOlderThanTheProfile(t *testing.T) {
+	r := newBaselineRun(Defaults())
+	r.chat(1, 0, chatsWithSignals["handover"]...)
+	r.mixedDays(30, plainChat)
+	r.mixedDays(1, chatsWithSignals["handover"])
+	r.upgrade(t)
+	require.Contains(t, r.gauge(IncidentStart, 0), "handover up")
+}
+
+func TestFirstFallbacksCanBeAnOutage(t *testing.T) {
+	for want, reply := range map[string]event.Event{"abandonment up": plainReply, "fallback up": botMessage} {
+		r := newBaselineRun(Defaults())
+		r.chat(10*96, 15*time.Minute, userMessage, reply, chatEnd)
+		r.set = r.restarted(t).set
+		r.chat(96, 15*time.Minute, userMessage, fallback, chatEnd)
+		alerting, _ := r.incidents(0)
+		require.Contains(t, alerting, want)
+	}
+}
