@@ -25,7 +25,7 @@ func (p *profiles) observeFailure(s *subject, f *session.Fact, count uint32) {
 	case n <= MaxFailuresPerChat || s.HasIncident():
 		s.Observe(f.Clock, count, 1)
 	default:
-		s.ObserveUntested(f.Clock, count, 1)
+		s.Learn(f.Clock, count, 1) // the counters leave it out too, because the rules of 0.7.0 test them
 		p.sessions.AddUntested(f, s.item, 1)
 	}
 }

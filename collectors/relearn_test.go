@@ -31,6 +31,7 @@ func TestRelearnResetsTheSelectedBaselines(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := newBaselineRun(Defaults())
 			chat := []event.Event{inSegment("gold"), callOf("pay", ""), callOf("search", ""), botMessage, chatEnd}
+			r.send("first", userMessage, handover, chatEnd) // shows that the bot reports escalations
 			r.train(chat...)
 			r.train(chat...)
 			before := baselineValues(r.set, BaselineObservations)

@@ -5,12 +5,6 @@ import (
 	"time"
 )
 
-// ObserveUntested adds observations to the profile and its totals, and does not test them.
-func (s *Subject) ObserveUntested(at int64, count, sum uint32) {
-	s.edit().Observe(at, count, sum)
-	s.last = at
-}
-
 // HasIncident reports whether an incident is open.
 func (s *Subject) HasIncident() bool { return s.hasOpenIncident() }
 

@@ -20,9 +20,9 @@ func weekdayOf(number int64) time.Weekday {
 	return time.Weekday((number + int64(time.Thursday)) % daysPerWeek)
 }
 
-// comparableDays leaves out a first weekend once working days have enough observations. Some rates are very different at weekends.
-func comparableDays(scale Scale, days []lesson) []lesson {
-	if scale != Rate || len(days) > daysPerWeek {
+// withoutFirstWeekend leaves out the weekend of a first week, once the working days have enough observations.
+func withoutFirstWeekend(days []lesson) []lesson {
+	if len(days) > daysPerWeek {
 		return days
 	}
 	midweek := slices.DeleteFunc(slices.Clone(days), isWeekend)
@@ -87,7 +87,7 @@ func (s *Subject) forecast() *forecast {
 		return f
 	}
 	if s.held.base != f || s.held.start != start {
-		s.held = heldForecast{newForecast(p.scale, p.daysBetween(f.from, start), p.today.number), f, start}
+		s.held = heldForecast{p.newForecast(p.daysBetween(f.from, start)), f, start}
 	}
 	if !s.held.known || change.count > maxObservations*s.held.size {
 		return f
@@ -113,9 +113,10 @@ func (s *Subject) usual() (_ usual, known bool) {
 		return u, f.known
 	}
 	if s.profile.mayBeLaunching() {
+		const launchTolerance = 0.35 // share of the way to the worst value
 		u.opening = 1
 		u.floor = 0
-		u.tolerance = max(u.tolerance, maxTolerance*math.Abs(s.spec.Scale.Worst-u.value))
+		u.tolerance = max(u.tolerance, launchTolerance*math.Abs(s.spec.Scale.Worst-u.value))
 	}
 	if s.spec.Staffed && u.opening > 0 {
 		u.tolerance = max(u.opening-u.value, minRateTolerance)

@@ -47,12 +47,17 @@ type forecast struct {
 	launch      launchSigns
 }
 
-// newForecast learns from past days what is usual on the day with the given number.
-func newForecast(scale Scale, past []day, number int64) *forecast {
+// newForecast learns from the given days what is usual today.
+func (p *Profile) newForecast(past []day) *forecast {
+	scale, number := p.scale, p.today.number
 	var buffer [Days]lesson
 	lessons := lessonsOf(buffer[:0], scale, past)
 	days := withoutPilot(scale, lessons)
-	ordinary := ordinaryDays(comparableDays(scale, days))
+	similar := days
+	if p.staffed {
+		similar = withoutFirstWeekend(days)
+	}
+	ordinary := ordinaryDays(similar)
 	var all sample
 	for _, d := range ordinary {
 		all.add(d.total)
@@ -68,8 +73,8 @@ func newForecast(scale Scale, past []day, number int64) *forecast {
 	swing := noise.swing
 	// A rate can jump when an office opens or closes, whereas ratings depend little on the time.
 	canJump := scale == Rate
-	isWorkingDay := isMidweek(number) && !slices.ContainsFunc(ordinary, func(l *lesson) bool { return isWeekend(*l) })
-	if canJump && len(sameWeekday) == 0 && !isWorkingDay {
+	isKnownKind := len(sameWeekday) > 0 || p.staffed && isMidweek(number) && !slices.ContainsFunc(similar, isWeekend)
+	if canJump && !isKnownKind {
 		swing = math.Hypot(swing, newWeekdaySwing)
 	}
 	// The usual rate is itself an estimate, and its error does not even out over a longer window.
@@ -101,7 +106,9 @@ func newForecast(scale Scale, past []day, number int64) *forecast {
 			value:     scale.valueOf(rate),
 			variance:  square(unit) * noise.dispersion * variance(rate),
 			tolerance: math.Abs(unit) * max(tolerance, 0),
-			opening:   openingRate(days, number, hour, &rates),
+		}
+		if p.staffed {
+			f.hours[hour].opening = openingRate(days, number, hour, &rates)
 		}
 		low := func(hour int) float64 { return max(rates[wrap(hour)]-doubts[wrap(hour)], 0) }
 		f.hours[hour].floor = min(low(hour-1), low(hour), low(hour+1), provenRate(sameWeekday, hour))

@@ -61,5 +61,5 @@ func (p *Profile) daysBetween(from, until int64) (days []day) {
 func (p *Profile) before(number int64) *Profile {
 	days := append(slices.Clone(p.past), p.today)
 	end, _ := slices.BinarySearchFunc(days, number, func(d day, number int64) int { return cmp.Compare(d.number, number) })
-	return &Profile{scale: p.scale, past: days[max(end-Days, 0):end]}
+	return &Profile{scale: p.scale, staffed: p.staffed, past: days[max(end-Days, 0):end]}
 }

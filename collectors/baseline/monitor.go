@@ -25,7 +25,7 @@ type preview struct {
 
 // Add returns a new subject that has learned nothing.
 func (m *Monitor) Add(spec *Spec, bot, channel string) *Subject {
-	return &Subject{monitor: m, spec: spec, bot: bot, channel: channel, profile: NewProfile(spec.Scale)}
+	return &Subject{monitor: m, spec: spec, bot: bot, channel: channel, profile: &Profile{scale: spec.Scale, staffed: spec.Staffed}}
 }
 
 // Remove forgets a subject and its incidents.

@@ -8,10 +8,12 @@ import (
 
 // A pilot is a period in which only a few testers use a bot. It says nothing about the users who follow.
 
-// launchFactor returns the growth in traffic that makes a period with the given number of observations a pilot. It rises
-// with that number, so that a campaign or a load test does not discredit the past of an established bot.
-func (s Scale) launchFactor(observations float64) float64 {
+// launchFactor returns the growth in traffic that makes some days a pilot. It rises with their observations, so that
+// a campaign or a load test does not discredit the past of an established bot.
+func (s Scale) launchFactor(days []lesson) float64 {
 	const minFactor, typicalPilot, established = 6, 330, 4000
+	const minDays = 10 // a few busy days are no pilot either
+	observations := sizeOf(days) * max(minDays/float64(len(days)), 1)
 	if s == Rating {
 		observations *= 5 // few chats have a rating
 	}
@@ -29,11 +31,9 @@ func withoutPilot(scale Scale, days []lesson) []lesson {
 		recent = max(recent, days[i].sustainedSize())
 	}
 	launch := 0
-	var seen float64
 	for i := 1; i < len(days); i++ {
-		seen += days[i-1].total.size
 		isStep := days[i-1].total.size < about*recent && days[i].total.size >= about*recent
-		if isStep && recent >= max(scale.launchFactor(seen)*seen/float64(i), minObservations) {
+		if isStep && recent >= max(scale.launchFactor(days[:i])*sizeOf(days[:i])/float64(i), minObservations) {
 			launch = i
 		}
 	}
@@ -62,7 +62,7 @@ type launchSigns struct {
 
 func launchSignsAfter(scale Scale, days []lesson) (signs launchSigns) {
 	const lowerBy, byChance = 3, 2
-	factor := scale.launchFactor(sizeOf(days)) - lowerBy
+	factor := scale.launchFactor(days) - lowerBy
 	if math.IsInf(factor, 1) {
 		return signs
 	}

@@ -48,11 +48,12 @@ type day struct {
 
 // Profile learns the usual value of one KPI of one subject, such as a channel or a tool.
 type Profile struct {
-	scale  Scale
-	totals Totals
-	past   []day // oldest first
-	today  day
-	hour   int64 // hours since the Unix epoch at the latest observation
+	scale   Scale
+	staffed bool // see Spec.Staffed
+	totals  Totals
+	past    []day // oldest first
+	today   day
+	hour    int64 // hours since the Unix epoch at the latest observation
 
 	forecast *forecast // cached for today; nil if it must be calculated
 }
@@ -86,7 +87,7 @@ func (p *Profile) usual() (_ *usual, known bool) {
 
 func (p *Profile) currentForecast() *forecast {
 	if p.forecast == nil {
-		p.forecast = newForecast(p.scale, p.lessons(), p.today.number)
+		p.forecast = p.newForecast(p.lessons())
 		p.forecast.until = p.today.number * hoursPerDay
 		if p.isNew() {
 			p.forecast.until = p.hour

@@ -24,4 +24,3 @@ func dailyRhythm(days []*lesson, overall float64) (rates rhythm) {
 	}
 	return rates
 }
-

@@ -124,9 +124,7 @@ func (s *Subject) Reset() (closed int) {
 	s.state = state{detectors: s.detectors}
 	s.monitor.resume(s)
 
-	totals := s.Totals()
-	s.profile = NewProfile(s.spec.Scale)
-	s.profile.totals = totals
+	s.profile = &Profile{scale: s.spec.Scale, staffed: s.spec.Staffed, totals: s.Totals()}
 	s.Learn(s.monitor.minute*int64(time.Minute), 0, 0) // a subject without a time would seem to have been idle since 1970
 	return closed
 }

@@ -27,9 +27,6 @@ func (a shareAlert) highOrUnusual(sel selection, s Rate) {
 		problem: "the " + a.rate + " is higher than usual", sample: a.affected,
 	}
 	rule := Alert{Settings: s, Module: a.module(sel), Meaning: a.meaning, Cause: a.cause.annotation(sel.builder, 3*hour)}
-	if a.manyPerChat {
-		rule.Description = fmt.Sprintf(" The figures leave out the rest of a chat after %d such events.", collectors.MaxFailuresPerChat)
-	}
 	if s.pagesOnlyAboveThreshold() {
 		lowered := s
 		lowered.Severity = warning

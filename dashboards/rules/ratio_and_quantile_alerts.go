@@ -85,11 +85,10 @@ type shareAlert struct {
 	cause   cause
 
 	// These fields are for alerts that also compare with usual values.
-	baseline    *collectors.Baseline
-	affected    string // completes the sentence "41 of 120", such as "LLM calls failed"
-	exempt      string // names further subjects to which the default threshold does not apply
-	oftenHigh   bool   // the default threshold does not apply to bots that are usually above it
-	manyPerChat bool   // the baseline caps the influence of each chat
+	baseline  *collectors.Baseline
+	affected  string // completes the sentence "41 of 120", such as "LLM calls failed"
+	exempt    string // names further subjects to which the default threshold does not apply
+	oftenHigh bool   // the default threshold does not apply to bots that are usually above it
 
 	per        []metric.Label   // additional grouping labels
 	prefix     string           // template that starts the summary and names its subject; defaults to the bot and channel
