@@ -43,6 +43,20 @@ func TestRepeatedFailuresAreAnIncidentOnlyInSeveralChats(t *testing.T) {
 	}
 }
 
+func TestTwoFailingChatsAreAnIncidentOnlyIfSuchChatsAreUnusual(t *testing.T) {
+	good, stuck := times(3, callOf("search", "")), times(8, callOf("search", "timeout"))
+	for _, areUsual := range []bool{false, true} {
+		r := newBaselineRun(Defaults())
+		for range 10 {
+			r.chat(100, day/100, good...)
+			r.chat(int(oneIf(areUsual)), 0, stuck...)
+		}
+		r.chat(50, day/100, good...)
+		r.chat(2, 20*time.Minute, stuck...)
+		require.Equal(t, areUsual, len(r.gauge(IncidentStart, time.Minute)) == 0)
+	}
+}
+
 func TestPauseBetweenFailingChatsIsNoRecovery(t *testing.T) {
 	good := times(10, callOf("search", ""))
 	r := newBaselineRun(Defaults())
@@ -76,6 +90,7 @@ func TestOneChatAddsAtMostFiftyFailuresToTheCounters(t *testing.T) {
 			r.send("angry", userMessage, c.good)
 			r.send("angry", times(51, c.bad)...)
 			require.Equal(t, "50 of 51", r.observed(subject))
+			require.Greater(t, baselineValues(r.set, BaselineVariance)[subject], 49.0*49, "the rules of 0.7.0 must not fire")
 
 			r.set = r.restarted(t).set.Reconfigure(Defaults())
 			r.send("angry", c.bad, chatEnd, c.bad)

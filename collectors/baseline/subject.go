@@ -188,17 +188,6 @@ func (s *Subject) judge() (opened bool) {
 	return opened
 }
 
-// allowForClusters raises the variance during an incident whose failures cluster in chats. Otherwise, the pause between two
-// such chats would pass for a recovery.
-func (s *Subject) allowForClusters(latest *evidence) {
-	in := &s.detectors[0].incident
-	if s.FailurePairs == 0 || !in.isOpen() || latest.count == 0 {
-		return
-	}
-	dispersion := 1 + 2*float64(s.FailurePairs)/in.observed
-	latest.variance = max(latest.variance, dispersion*latest.count*variance(latest.expected/latest.count))
-}
-
 // compare converts observations and their usual value to the scale from 0 (best) to 1 (worst).
 func (s Scale) compare(observed tally, usual *usual) evidence {
 	unit := s.Worst - s.Best

@@ -76,14 +76,14 @@ func (t *State) AddUntested(f *Fact, item string, n uint64) {
 	t.touchCount(t.pairKey(f.Pair, f.Kind, item, uint64(t.clock/int64(time.Hour))), 0).n += n
 }
 
-// Untested returns the total of AddUntested in the hours from one time to another, and whether it was called in those hours.
-func (t *State) Untested(pair metric.Pair, kind event.Kind, item string, from, until int64) (total float64, found bool) {
+// Untested returns the total of AddUntested in each hour in which it was called, from one time to another.
+func (t *State) Untested(pair metric.Pair, kind event.Kind, item string, from, until int64) (totals []uint64) {
 	for hour := from / int64(time.Hour); hour <= until/int64(time.Hour); hour++ {
-		count, _, ok := t.failures.counts.Get(t.pairKey(pair, kind, item, uint64(hour)))
-		total += float64(count.n)
-		found = found || ok
+		if count, _, ok := t.failures.counts.Get(t.pairKey(pair, kind, item, uint64(hour))); ok {
+			totals = append(totals, count.n)
+		}
 	}
-	return total, found
+	return totals
 }
 
 // pairKey returns the key of a record that belongs to no chat. The index is a number of failures or an hour, which is much higher.

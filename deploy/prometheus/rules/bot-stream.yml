@@ -84,6 +84,6 @@ groups:
           severity: info
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-          description: 'The number of updates to {{ $labels.metric }} that were counted under {{ $labels.label }}="__other__" in the last day is {{ $value | printf "%.0f" }}. Totals are still exact, but breakdowns by this label do not show the newest values.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+          description: 'The number of updates to {{ $labels.metric }} that exceeded the limit in the last day is {{ $value | printf "%.0f" }}. Totals are still exact, but breakdowns and alerts by this label miss the newest values.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
-          summary: 'Job {{ $labels.job }}: label {{ $labels.label }} of {{ $labels.metric }} has reached its cardinality limit, so new values are counted as __other__.'
+          summary: 'Job {{ $labels.job }}: label {{ $labels.label }} of {{ $labels.metric }} has reached its cardinality limit, so new values get no series of their own.'

@@ -4,13 +4,18 @@ groups:
     interval: 1m
     rules:
       # Fires if there were no user messages for 8m at a time that usually has some, and keeps firing until they return.
+      # last_over_time keeps the last result while the exporter is down or behind.
       - alert: BotTrafficStopped
         expr: |-
-          sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="busy"}) > 500
-          and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 480
-          unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[8m])) > 0
-          and on (cluster, namespace, job) bot_exporter_ready == 1
-          and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1h] offset 8m) == 1
+          last_over_time(
+            (
+              0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 480)
+              or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="busy"})
+              unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 8m
+              and on (cluster, namespace, job) bot_exporter_ready == 1
+              and on (cluster, namespace, job) bot_exporter_ready offset 8m == 1
+            )[2h:1m]
+          ) > 500
         for: 1m
         keep_firing_for: 10m
         labels:
@@ -25,11 +30,15 @@ groups:
       # Fires if there were no user messages for 50m at a time that usually has some, and keeps firing until they return.
       - alert: BotTrafficStopped
         expr: |-
-          sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="sudden"}) > 50
-          and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 3000
-          unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[50m])) > 0
-          and on (cluster, namespace, job) bot_exporter_ready == 1
-          and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1h] offset 50m) == 1
+          last_over_time(
+            (
+              0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 3000)
+              or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="sudden"})
+              unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 50m
+              and on (cluster, namespace, job) bot_exporter_ready == 1
+              and on (cluster, namespace, job) bot_exporter_ready offset 50m == 1
+            )[2h:1m]
+          ) > 50
         for: 1m
         keep_firing_for: 10m
         labels:
@@ -44,11 +53,15 @@ groups:
       # Fires if there were no user messages for 3h at a time that usually has some, and keeps firing until they return.
       - alert: BotTrafficStopped
         expr: |-
-          sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="any"}) > 15
-          and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 10800
-          unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[3h])) > 0
-          and on (cluster, namespace, job) bot_exporter_ready == 1
-          and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1h] offset 3h) == 1
+          last_over_time(
+            (
+              0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 10800)
+              or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="any"})
+              unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 3h
+              and on (cluster, namespace, job) bot_exporter_ready == 1
+              and on (cluster, namespace, job) bot_exporter_ready offset 3h == 1
+            )[2h:1m]
+          ) > 15
         for: 1m
         keep_firing_for: 10m
         labels:
@@ -69,8 +82,7 @@ groups:
               unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) > 0
             )[5d:1d]
           ) >= 3
-          unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 604800
-          and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 259200
+          and last_over_time(min by (cluster, namespace, job, bot, channel) (bot_silence_seconds)[2h:1m]) >= 259200 < 604800
         for: 1m
         keep_firing_for: 10m
         labels:

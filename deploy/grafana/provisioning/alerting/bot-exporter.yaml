@@ -765,7 +765,7 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "29"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+          description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate is higher than usual.'
         labels:
@@ -1117,7 +1117,7 @@ groups:
           __dashboardUid__: bot-feedback
           __panelId__: "15"
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+          description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down).{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate is higher than usual.'
         labels:
@@ -1430,11 +1430,11 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="busy"}) > 500
-                and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 480
-                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[8m])) > 0
+                last_over_time((0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 480)
+                or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="busy"})
+                unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 8m
                 and on (cluster, namespace, job) bot_exporter_ready == 1
-                and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1h] offset 8m) == 1
+                and on (cluster, namespace, job) bot_exporter_ready offset 8m == 1)[2h:1m]) > 500
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1501,11 +1501,11 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="sudden"}) > 50
-                and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 3000
-                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[50m])) > 0
+                last_over_time((0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 3000)
+                or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="sudden"})
+                unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 50m
                 and on (cluster, namespace, job) bot_exporter_ready == 1
-                and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1h] offset 50m) == 1
+                and on (cluster, namespace, job) bot_exporter_ready offset 50m == 1)[2h:1m]) > 50
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1572,11 +1572,11 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="any"}) > 15
-                and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 10800
-                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[3h])) > 0
+                last_over_time((0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 10800)
+                or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="any"})
+                unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 3h
                 and on (cluster, namespace, job) bot_exporter_ready == 1
-                and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1h] offset 3h) == 1
+                and on (cluster, namespace, job) bot_exporter_ready offset 3h == 1)[2h:1m]) > 15
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1645,8 +1645,7 @@ groups:
               expr: |-
                 count_over_time((sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d] offset 7d)) > 4
                 unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) > 0)[5d:1d]) >= 3
-                unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 604800
-                and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 259200
+                and last_over_time(min by (cluster, namespace, job, bot, channel) (bot_silence_seconds)[2h:1m]) >= 259200 < 604800
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1762,7 +1761,7 @@ groups:
           __dashboardUid__: bot-llm
           __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'A high percentage of the bot''s LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+          description: 'A high percentage of the bot''s LLM calls fail.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate is higher than usual.'
         labels:
@@ -1979,7 +1978,7 @@ groups:
           __dashboardUid__: bot-llm
           __panelId__: "36"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+          description: 'A high percentage of the calls to one tool fail.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
           summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate is higher than usual.'
         labels:
@@ -2596,9 +2595,9 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "37"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'The number of updates to {{ .Labels.metric }} that were counted under {{ .Labels.label }}="__other__" in the last day is {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }}. Totals are still exact, but breakdowns by this label do not show the newest values.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+          description: 'The number of updates to {{ .Labels.metric }} that exceeded the limit in the last day is {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }}. Totals are still exact, but breakdowns and alerts by this label miss the newest values.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
-          summary: 'Job {{ .Labels.job }}: label {{ .Labels.label }} of {{ .Labels.metric }} has reached its cardinality limit, so new values are counted as __other__.'
+          summary: 'Job {{ .Labels.job }}: label {{ .Labels.label }} of {{ .Labels.metric }} has reached its cardinality limit, so new values get no series of their own.'
         labels:
           module: exporter
           severity: info

@@ -208,7 +208,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
-            description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotFallbackRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotFallbackRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} bot messages were fallbacks since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the fallback rate is higher than usual{{ end }}.'
         # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, and keeps firing until its recent value is below 17%.
@@ -302,7 +302,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
-            description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotNegativeFeedbackHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down).{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotNegativeFeedbackHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} feedback ratings were negative since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the negative feedback rate is higher than usual{{ end }}.'
         # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, and keeps firing until its recent value is below 34%.
@@ -396,13 +396,19 @@ spec:
       interval: 1m
       rules:
         # Fires if there were no user messages for 8m at a time that usually has some, and keeps firing until they return.
+        # last_over_time keeps the last result while the exporter is down or behind.
         - alert: BotTrafficStopped
           expr: |-
-            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_silence_usual_hourly_messages{onset="busy"})) > 500
-            and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 480
-            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[8m]))) > 0
-            and on (cluster, namespace, job) bot_exporter_ready == 1
-            and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1h] offset 8m) == 1
+            last_over_time(
+              (
+                0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 480)
+                or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_silence_usual_hourly_messages{onset="busy"}))
+                unless on (cluster, namespace, job, bot, channel) max without (instance, pod) (bot_messages_total{sender="user"})
+                > max without (instance, pod) (bot_messages_total{sender="user"} offset 8m)
+                and on (cluster, namespace, job) bot_exporter_ready == 1
+                and on (cluster, namespace, job) bot_exporter_ready offset 8m == 1
+              )[2h:1m]
+            ) > 500
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -417,11 +423,16 @@ spec:
         # Fires if there were no user messages for 50m at a time that usually has some, and keeps firing until they return.
         - alert: BotTrafficStopped
           expr: |-
-            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_silence_usual_hourly_messages{onset="sudden"})) > 50
-            and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 3000
-            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[50m]))) > 0
-            and on (cluster, namespace, job) bot_exporter_ready == 1
-            and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1h] offset 50m) == 1
+            last_over_time(
+              (
+                0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 3000)
+                or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_silence_usual_hourly_messages{onset="sudden"}))
+                unless on (cluster, namespace, job, bot, channel) max without (instance, pod) (bot_messages_total{sender="user"})
+                > max without (instance, pod) (bot_messages_total{sender="user"} offset 50m)
+                and on (cluster, namespace, job) bot_exporter_ready == 1
+                and on (cluster, namespace, job) bot_exporter_ready offset 50m == 1
+              )[2h:1m]
+            ) > 50
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -436,11 +447,16 @@ spec:
         # Fires if there were no user messages for 3h at a time that usually has some, and keeps firing until they return.
         - alert: BotTrafficStopped
           expr: |-
-            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_silence_usual_hourly_messages{onset="any"})) > 15
-            and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 10800
-            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[3h]))) > 0
-            and on (cluster, namespace, job) bot_exporter_ready == 1
-            and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1h] offset 3h) == 1
+            last_over_time(
+              (
+                0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 10800)
+                or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_silence_usual_hourly_messages{onset="any"}))
+                unless on (cluster, namespace, job, bot, channel) max without (instance, pod) (bot_messages_total{sender="user"})
+                > max without (instance, pod) (bot_messages_total{sender="user"} offset 3h)
+                and on (cluster, namespace, job) bot_exporter_ready == 1
+                and on (cluster, namespace, job) bot_exporter_ready offset 3h == 1
+              )[2h:1m]
+            ) > 15
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -461,8 +477,7 @@ spec:
                 unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1d]))) > 0
               )[5d:1d]
             ) >= 3
-            unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 604800
-            and min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 259200
+            and last_over_time(min by (cluster, namespace, job, bot, channel) (bot_silence_seconds)[2h:1m]) >= 259200 < 604800
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -488,11 +503,11 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
-            description: 'A high percentage of the bot''s LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h]))) - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h] offset 1d))) or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h])))) > 0)` $subject | query }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find the cause, run: bot-exporter why BotModelErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the bot''s LLM calls fail.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h]))) - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h] offset 1d))) or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h])))) > 0)` $subject | query }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find the cause, run: bot-exporter why BotModelErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} LLM calls failed since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the LLM error rate is higher than usual{{ end }}.'
         # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and keeps firing until its recent value is below 8.5%.
-        # The threshold does not apply to an incident that the exporter has found.
+        # The threshold does not apply to an incident that the exporter has found, or if very few chats raise the rate.
         - alert: BotModelErrorsHigh
           expr: |-
             (
@@ -554,11 +569,11 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
-            description: 'A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotToolErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the calls to one tool fail.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotToolErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool }}Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(max without (instance, pod) (bot_incident_observed{%[1]s}))` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(max without (instance, pod) (bot_incident_observations{%[1]s}))` $subject | query | first | value | printf "%.0f" }} calls failed since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(max without (instance, pod) (bot_incident_expected{%[1]s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the tool error rate is higher than usual{{ end }}.'
         # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and keeps firing until its recent value is below 17%.
-        # The threshold does not apply to an incident that the exporter has found.
+        # The threshold does not apply to an incident that the exporter has found, or if very few chats raise the rate.
         - alert: BotToolErrorsHigh
           expr: |-
             sum by (cluster, namespace, job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[1h])))
@@ -706,9 +721,9 @@ spec:
             severity: info
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
-            description: 'The number of updates to {{ $labels.metric }} that were counted under {{ $labels.label }}="__other__" in the last day is {{ $value | printf "%.0f" }}. Totals are still exact, but breakdowns by this label do not show the newest values.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+            description: 'The number of updates to {{ $labels.metric }} that exceeded the limit in the last day is {{ $value | printf "%.0f" }}. Totals are still exact, but breakdowns and alerts by this label miss the newest values.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
-            summary: 'Job {{ $labels.job }}: label {{ $labels.label }} of {{ $labels.metric }} has reached its cardinality limit, so new values are counted as __other__.'
+            summary: 'Job {{ $labels.job }}: label {{ $labels.label }} of {{ $labels.metric }} has reached its cardinality limit, so new values get no series of their own.'
     - name: bot-exporter.rules
       interval: 1m
       rules:
