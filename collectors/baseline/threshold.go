@@ -50,13 +50,10 @@ func UsuallyNear(p *Profile, t *Threshold) bool {
 	return false
 }
 
-// MaxPlausibleRate is the highest handover rate that a healthy bot may have for a week.
-const MaxPlausibleRate = 0.85
-
-// isImplausible reports whether the rate since the launch, or in the last week, is above MaxPlausibleRate. It must also have
-// been clearly above the rates of healthy bots at some time. One such time is enough, so that the result does not flap.
+// isImplausible reports whether the rate since the launch, or in the last week, is too high for a healthy bot. Chance
+// must have been ruled out at some time. One such time is enough, so that the result does not flap.
 func (p *Profile) isImplausible(f *forecast) bool {
-	const healthy = 0.8
+	const healthy, plausible = 0.8, 0.85
 	isClear := func(s sample, standardErrors float64) bool {
 		return s.failures > healthy*s.size+standardErrors*math.Sqrt(variance(healthy)*s.size)
 	}
@@ -73,7 +70,7 @@ func (p *Profile) isImplausible(f *forecast) bool {
 		wasClear = wasClear || isClear(all, 3)
 		all.add(p.scale.sampleOf(p.at(hour)))
 	}
-	return all.rate() > MaxPlausibleRate && (wasClear || isClear(all, 4))
+	return all.rate() > plausible && (wasClear || isClear(all, 4))
 }
 
 // FewChats exempts a subject whose rate is far below the threshold in the profile, which limits the influence of each chat.

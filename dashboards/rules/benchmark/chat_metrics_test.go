@@ -22,7 +22,7 @@ type turn struct {
 	callsTool, toolError     bool
 }
 
-// failures holds the numbers of failures that a chat has contributed to the baselines.
+// failures holds the numbers of failures of a chat.
 type failures struct{ llm, tool, fallback, feedback int }
 
 // A failureRate counts something that can fail several times in a chat.
@@ -32,7 +32,7 @@ type failureRate struct {
 }
 
 func (r *failureRate) add(minute int, failed bool, failuresInChat *int) {
-	if *failuresInChat < collectors.MaxFailuresPerChat {
+	if !failed || *failuresInChat < collectors.MaxFailuresPerChat { // the exporter tests more if other chats fail as often
 		r.baseline.add(minute, oneIf(failed))
 	}
 	if failed {

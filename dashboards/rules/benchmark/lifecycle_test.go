@@ -22,6 +22,8 @@ var quickStories = []string{"pilot-high", "same-weekday-first-weeks"}
 var missedStories = []string{
 	"renamed-and-broken", // a new channel with 60% handovers may be healthy
 	"four-weeks-12-45",   // a change becomes usual after three weeks
+	"first-day-12-60",    // the smaller bots need more than four hours
+	"day-apart-milder",   // the smaller bots need more than three days for a rise from 12% to 22%
 }
 
 // A story is a situation in the life of a baseline, with goals for what fires when.
