@@ -1,4 +1,4 @@
-# Generated from the metric definitions; do not edit. To change thresholds, see ../README.md.
+# Generated from the metric definitions; do not edit. For settings, see ../README.md.
 groups:
   - name: bot-tools.alerts
     interval: 1m

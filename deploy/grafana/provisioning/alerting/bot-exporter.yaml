@@ -1,4 +1,4 @@
-# Generated from the metric definitions; do not edit. To change thresholds, see ../../../prometheus/README.md.
+# Generated from the metric definitions; do not edit. For settings, see ../../../prometheus/README.md.
 apiVersion: 1
 groups:
   - orgId: 1
