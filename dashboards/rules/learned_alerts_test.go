@@ -194,9 +194,9 @@ func TestCriticalAlertResolvesWithinHoursAlthoughTheUsualRateIsNearItsThreshold(
 	}
 }
 
-func TestDefaultThresholdAppliesToANewBotWhoseRateWasLow(t *testing.T) {
-	for _, age := range []int{6, 60} { // in hours
-		for usual, want := range map[int]string{12: "fixed warning", 35: ""} {
+func TestNewBotAlertsAboveTheDefaultThresholdIfItsRateWasLow(t *testing.T) {
+	for age, kind := range map[int]string{6: "learned warning", 60: "fixed warning"} { // by age in hours
+		for usual, want := range map[int]string{12: kind, 35: ""} {
 			steps := 4 * age
 			bot := firingCase{interval: "15m", series: fmt.Sprintf("bot_chats_started_total 0+100x%d; bot_handover_chats_total 0+%dx%d %d+33x12",
 				steps+12, usual, steps-1, usual*steps)}
