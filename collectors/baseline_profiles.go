@@ -170,7 +170,7 @@ func (p *profiles) observeChat(l *learner, chat *session.Chat, clock int64) {
 		return
 	}
 	if s := p.admit(l, chat.Pair, chat.Segment); s != nil && p.isReported(s, clock) {
-		s.restartIfDue(clock)
+		s.restartIfDue(chat, clock)
 		sum := l.sum.OfEnd(chat)
 		s.Observe(clock, uint32(count), uint32(sum))
 	}

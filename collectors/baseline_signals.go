@@ -17,7 +17,12 @@ const (
 	hasHandovers evidence = 1 << iota
 	hasFallbacks
 	hasEscalations
+	hasNonFallbacks // "fallback": false, which proves that a rate of 0% is true
 )
+
+// probation is the number of chats with a new signal after which the outcomes of chats are learned again. The first fallbacks
+// can be an outage. If so, this many chats open an incident, whereas a healthy rate needs more.
+const probation = 12
 
 // noteEvidence records the signals that a fact shows.
 func (p *profiles) noteEvidence(f *session.Fact) {
@@ -29,7 +34,9 @@ func (p *profiles) noteEvidence(f *session.Fact) {
 	if f.FirstRequest {
 		p.show(f.Pair, hasHandovers, f.Clock)
 	}
-	if f.NewFallback || f.Kind == event.MessageBot && f.NotFallback {
+	if f.Kind == event.MessageBot && f.NotFallback {
+		p.show(f.Pair, hasFallbacks|hasNonFallbacks, f.Clock)
+	} else if f.NewFallback {
 		p.show(f.Pair, hasFallbacks, f.Clock)
 	}
 }
@@ -45,28 +52,60 @@ func (p *profiles) isReported(s *subject, at int64) bool {
 	return false
 }
 
-// show records a signal. If it is new, the bot's profiles that depend on it start again.
+// show records a signal. If it is new, the profiles of the bot or of the channel that depend on it start again.
 func (p *profiles) show(pair metric.Pair, signal evidence, clock int64) {
-	// The first fallbacks can be an outage. If so, this many chats open an incident, whereas a healthy rate needs more.
-	const probation = 12
 	bot, _ := p.pairs.Labels(pair)
-	if p.shown[bot]&signal != 0 {
+	shown := p.shown[bot]
+	if shown|signal != shown {
+		p.shown[bot] |= signal
+	}
+	isNewToBot := shown&signal == 0
+	isProven := signal&hasFallbacks != 0 && (shown|signal)&hasNonFallbacks != 0
+	if !isNewToBot && (isProven || !p.isNewToChannel(pair, signal, clock)) {
 		return
 	}
-	p.shown[bot] |= signal
 	for _, s := range p.dependents(bot, signal) {
-		if s.learner.needs == signal {
+		switch {
+		case !isNewToBot && s.pair != pair:
+		case s.learner.needs&signal != 0:
 			s.ForgetBefore(clock + int64(time.Hour))
-		} else {
+		default:
 			s.restartIn = probation
 		}
 	}
 }
 
-// restartIfDue counts a chat toward the restart of a profile. An open incident delays the restart, because the profile would
-// otherwise learn the incident as usual.
-func (s *subject) restartIfDue(clock int64) {
+// isNewToChannel reports whether a young channel has hardly had a signal so far. The bot has then shown it only in a test
+// or in another channel. For an older channel, a rate of 0% counts as true.
+func (p *profiles) isNewToChannel(pair metric.Pair, signal evidence, clock int64) bool {
+	const young, minCount, maxRate = int64(14 * 24 * time.Hour), 100, 0.005
+	i := slices.IndexFunc(p.learners, func(l *learner) bool { return l.needs == signal && len(l.Per) == 0 })
+	if i < 0 {
+		return false
+	}
+	s := p.learners[i].find(subjectKey{pair: pair})
+	if s == nil || clock-s.start > young {
+		return false
+	}
+	if t := s.Totals(); t.Observed > 2*maxRate*(t.Observations+minCount) { // saves reading the profile
+		return false
+	}
+	count, failures := s.Sum(clock-young, clock)
+	return count >= minCount && failures < maxRate*count
+}
+
+// restartIfDue counts a chat toward the restart of a profile. The count begins with the first chat whose outcome the new signal
+// has changed, because chats can close a day late. An open incident delays the restart, because the profile would otherwise
+// learn the incident as usual.
+func (s *subject) restartIfDue(chat *session.Chat, clock int64) {
 	if s.restartIn == 0 || s.HasIncident() {
+		return
+	}
+	isChanged := chat.Outcome == session.Abandoned && !chat.AwaitsReply
+	if s.learner.changesWith == hasHandovers {
+		isChanged = chat.Requested
+	}
+	if s.restartIn == probation && !isChanged {
 		return
 	}
 	s.restartIn--

@@ -81,6 +81,36 @@ func TestSignalThatAppearsLaterIsNoIncident(t *testing.T) {
 	}
 }
 
+func TestSignalOfATestChatOrAnotherChannelDoesNotProveAYoungRateOfZero(t *testing.T) {
+	for _, subject := range []string{"handover", "fallback"} {
+		for _, channel := range []string{"web", "app"} {
+			chat := chatsWithSignals[subject]
+			r := newBaselineRun(Defaults())
+			for i, e := range chat {
+				e.ID, e.Bot, e.Channel, e.Chat = "test"+strconv.Itoa(i), "b", channel, "test"
+				r.set.Apply(r.stored, &e, nil)
+			}
+			r.mixedDays(10, plainChat)
+			r.mixedDays(1, chat)
+			require.InDelta(t, 0.2, r.usualRate(subject, chat), 0.02, "%s in %s", subject, channel)
+			require.Empty(t, baselineValues(r.set, IncidentStart), "%s in %s", subject, channel)
+		}
+	}
+}
+
+func TestSignalThatAppearsLaterIsNoIncidentIfChatsCloseADayLate(t *testing.T) {
+	cfg := Defaults()
+	cfg.Session.IdleTimeout = day
+	r := newBaselineRun(cfg)
+	for _, fifth := range []event.Event{plainReply, fallback} {
+		for range 5 * 48 {
+			r.chat(1, 6*time.Minute, userMessage, fifth)
+			r.chat(4, 6*time.Minute, userMessage, plainReply)
+		}
+	}
+	require.Empty(t, baselineValues(r.set, IncidentStart))
+}
+
 func TestTrueRateOfZeroAlertsWhenItBreaks(t *testing.T) {
 	for subject, chat := range chatsWithSignals {
 		t.Run(subject, func(t *testing.T) {
@@ -89,7 +119,7 @@ func TestTrueRateOfZeroAlertsWhenItBreaks(t *testing.T) {
 				e.ID, e.Bot, e.Channel, e.Chat = "app"+strconv.Itoa(i), "b", "app", "in another channel"
 				r.set.Apply(r.stored, &e, nil)
 			}
-			r.mixedDays(10, plainChat)
+			r.mixedDays(15, plainChat)
 			r.upgrade(t)
 			r.mixedDays(2, chat)
 			require.Contains(t, baselineValues(r.set, IncidentStart), subject+" up")

@@ -127,7 +127,7 @@ var (
 	AbandonmentBaseline = &Baseline{
 		Spec: baseline.Spec{
 			Name: "abandonment", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Causes: llmOutage, Aftermath: time.Hour,
-			Threshold: baseline.Threshold{Value: 0.3, Window: 6 * time.Hour},
+			Threshold: baseline.Threshold{Value: 0.3, Window: 6 * time.Hour}, CountsChats: true,
 		},
 		Measures: []Measure{{KPI: AbandonedChats, changesWith: hasFallbacks}},
 	}

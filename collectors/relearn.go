@@ -39,10 +39,12 @@ func (s *Set) Relearn(f BaselineFilter) (Relearned, error) {
 		}
 	}
 	result := Relearned{Baselines: len(selected), Channels: p.labelValues(&metric.Channel, selected...)}
-	result.KPIs = p.labelValues(&BaselineKPI, selected...)
 	for _, subject := range selected {
+		result.KPIs = append(result.KPIs, subject.learner.Name)
 		result.Incidents += subject.Reset()
 	}
+	slices.Sort(result.KPIs)
+	result.KPIs = slices.Compact(result.KPIs)
 	// BotTrafficStopped also compares with last week's counters, so a discontinued bot must not report a silence at all.
 	isResetTraffic := func(s *subject) bool { return s.learner.Baseline == TrafficBaseline && slices.Contains(selected, s) }
 	p.subjects = slices.DeleteFunc(p.subjects, isResetTraffic)

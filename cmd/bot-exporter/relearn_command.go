@@ -30,11 +30,20 @@ func relearnCommand(app *kingpin.Application) (string, cli.Command) {
 	state := addStateFlags(cmd)
 	var f collectors.BaselineFilter
 	cmd.Flag("bot", "Name of the bot.").PlaceHolder("NAME").Required().StringVar(&f.Bot)
-	cmd.Flag("channel", "Reset only this channel.").PlaceHolder("NAME").StringVar(&f.Channel)
-	cmd.Flag("kpi", "Reset only this KPI or alert, such as handover or BotHandoverRateHigh.").PlaceHolder("NAME").StringVar(&f.KPI)
-	cmd.Flag("tool", "Reset only this tool.").PlaceHolder("NAME").StringVar(&f.Tool)
-	cmd.Flag("segment", "Reset only this segment.").PlaceHolder("NAME").StringVar(&f.Segment)
-	cmd.Flag("evaluator", "Reset only this evaluator.").PlaceHolder("NAME").StringVar(&f.Evaluator)
+	filter := func(name, help string, value *string) {
+		rejectEmpty := func(*kingpin.ParseContext) error {
+			if *value == "" { // an unset shell variable must not reset everything
+				return fmt.Errorf("--%s is empty; give a name, or leave out the flag to reset all", name)
+			}
+			return nil
+		}
+		cmd.Flag(name, help).PlaceHolder("NAME").Action(rejectEmpty).StringVar(value)
+	}
+	filter("channel", "Reset only this channel.", &f.Channel)
+	filter("kpi", "Reset only this KPI or alert, such as handover or BotHandoverRateHigh.", &f.KPI)
+	filter("tool", "Reset only this tool.", &f.Tool)
+	filter("segment", "Reset only this segment.", &f.Segment)
+	filter("evaluator", "Reset only this evaluator.", &f.Evaluator)
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		f.KPI = cmp.Or(kpiOfAlert[f.KPI], f.KPI)
 		return 0, state.withStore(ctx, std, func(cfg config.Config, store *storage.Store, begin func() error) error {

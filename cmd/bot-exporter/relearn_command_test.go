@@ -177,6 +177,9 @@ func TestRelearnChangesOnlyTheBaselinesOfACleanlyStoppedExporter(t *testing.T) {
 	requireRefusal(`found no baseline for the bot "bank"; valid names: shop`, "--bot=bank")
 	requireRefusal(`found no baseline for the bot ""`, "--bot=")
 	requireRefusal(`found no baseline for the channel "voice"; valid names: web`, "--bot=shop", "--channel=voice")
+	code, _, stderr = runCommand(t, "", "relearn", storage, "--bot=shop", "--kpi=")
+	require.Equal(t, 2, code)
+	require.Contains(t, stderr, "--kpi is empty")
 	require.Len(t, checkpointFiles(t, dir), files)
 
 	code, _, stderr = runCommand(t, "", "relearn", storage, "--bot=shop")

@@ -14,7 +14,11 @@ type Monitor struct {
 	troubled map[string][]*Subject // for each bot, the subjects that have had an incident
 	open     []*Subject            // the subjects that have an open incident
 	preview  *preview              // cached; nil after any change
+
+	chatCounts map[channelKey]*Subject // see Spec.CountsChats
 }
+
+type channelKey struct{ bot, channel string }
 
 // preview holds copies of the subjects that change if the monitor advances to a minute, as they will be then.
 type preview struct {
@@ -25,11 +29,26 @@ type preview struct {
 
 // Add returns a new subject that has learned nothing.
 func (m *Monitor) Add(spec *Spec, bot, channel string) *Subject {
-	return &Subject{monitor: m, spec: spec, bot: bot, channel: channel, profile: &Profile{scale: spec.Scale, staffed: spec.Staffed}}
+	s := &Subject{monitor: m, spec: spec, bot: bot, channel: channel, profile: &Profile{scale: spec.Scale, staffed: spec.Staffed}}
+	if m.chatCounts == nil {
+		m.chatCounts = map[channelKey]*Subject{}
+	}
+	if spec.CountsChats {
+		m.chatCounts[channelKey{bot, channel}] = s
+	}
+	return s
 }
 
 // Remove forgets a subject and its incidents.
 func (m *Monitor) Remove(s *Subject) {
+	m.untrack(s)
+	if s.spec.CountsChats {
+		delete(m.chatCounts, channelKey{s.bot, s.channel})
+	}
+}
+
+// untrack removes a subject from the lists of pending observations and of incidents.
+func (m *Monitor) untrack(s *Subject) {
 	m.preview = nil
 	same := func(other *Subject) bool { return other == s }
 	m.pending = slices.DeleteFunc(m.pending, same)
@@ -104,7 +123,7 @@ func (m *Monitor) Anticipate(now int64) (opened bool) {
 
 // newPreview advances all subjects together, because an incident and its cause can open in the same minute.
 func (m *Monitor) newPreview(minute int64) *preview {
-	var ahead Monitor
+	ahead := Monitor{chatCounts: m.chatCounts}
 	copies := map[*Subject]*Subject{}
 	for _, s := range slices.Concat(m.pending, m.open) {
 		if copies[s] == nil {
@@ -156,7 +175,7 @@ func (s *Subject) expire(minute int64) {
 // Review tests the last week in the profiles of the subjects, hour by hour. It finds the current incidents after the
 // profiles were seeded, or were loaded without their detectors. The list must have all subjects.
 func (m *Monitor) Review(subjects []*Subject, now int64) {
-	*m = Monitor{}
+	*m = Monitor{chatCounts: m.chatCounts}
 	lastHour := now / int64(time.Hour)
 	firstDay := lastHour/hoursPerDay - daysPerWeek
 	complete := make([]*Profile, len(subjects))

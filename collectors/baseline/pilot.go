@@ -8,24 +8,22 @@ import (
 
 // A pilot is a period in which only a few testers use a bot. It says nothing about the users who follow.
 
-// launchFactor returns the growth in traffic that makes some days a pilot. It rises with their observations, so that
-// a campaign or a load test does not discredit the past of an established bot.
-func (s Scale) launchFactor(days []lesson) float64 {
-	const minFactor, typicalPilot, established = 6, 330, 4000
-	const minDays = 10 // a few busy days are no pilot either
-	observations := sizeOf(days) * max(minDays/float64(len(days)), 1)
+// launchFactor returns the growth in traffic that makes a period with the given number of observations a pilot. It rises
+// steeply with that number, so that a campaign or a load test does not discredit the past of an established bot.
+func (s Scale) launchFactor(observations float64) float64 {
+	const minFactor, largePilot, established = 6, 500, 2000
 	if s == Rating {
 		observations *= 5 // few chats have a rating
 	}
 	if observations >= established {
 		return math.Inf(1)
 	}
-	return max(minFactor, square(observations/typicalPilot))
+	return minFactor * math.Pow(max(observations/largePilot, 1), 3)
 }
 
 // withoutPilot returns the days since the latest launch. A launch is a step up to about the traffic of the last three days.
 func withoutPilot(scale Scale, days []lesson) []lesson {
-	const recentDays, about = 3, 1.0 / 3
+	const recentDays, matureDays, about = 3, 18, 1.0 / 3
 	var recent float64
 	for i := max(len(days)-recentDays, 0); i < len(days); i++ {
 		recent = max(recent, days[i].sustainedSize())
@@ -33,7 +31,12 @@ func withoutPilot(scale Scale, days []lesson) []lesson {
 	launch := 0
 	for i := 1; i < len(days); i++ {
 		isStep := days[i-1].total.size < about*recent && days[i].total.size >= about*recent
-		if isStep && recent >= max(scale.launchFactor(days[:i])*sizeOf(days[:i])/float64(i), minObservations) {
+		if !isStep {
+			continue
+		}
+		seen := sizeOf(days[:i])
+		maturity := min(float64(i)/matureDays, 1) // a short past is a pilot even if it was busy
+		if recent >= max(scale.launchFactor(maturity*seen)*seen/float64(i), minObservations) {
 			launch = i
 		}
 	}
@@ -62,11 +65,12 @@ type launchSigns struct {
 
 func launchSignsAfter(scale Scale, days []lesson) (signs launchSigns) {
 	const lowerBy, byChance = 3, 2
-	factor := scale.launchFactor(days) - lowerBy
+	const minDays = 10 // a busy bot must not be doubted during its first outage
+	count := float64(len(days))
+	factor := scale.launchFactor(sizeOf(days)*max(minDays/count, 1)) - lowerBy
 	if math.IsInf(factor, 1) {
 		return signs
 	}
-	count := float64(len(days))
 	signs.inDay = factor * (sizeOf(days)/count + byChance)
 	for last := range hoursPerDay {
 		var seen float64
@@ -93,13 +97,23 @@ func (p *Profile) mayBeLaunching() bool {
 	return p.latest(hoursPerDay*time.Hour).size >= f.launch.inDay
 }
 
+// launch returns the hour in which the subject's pilot ended, or 0 if it had none. Testers have longer chats and give more
+// ratings than users, so the growth in the channel's chats counts too.
+func (s *Subject) launch() (hour int64) {
+	for _, witness := range []*Subject{s, s.monitor.chatCounts[channelKey{s.bot, s.channel}]} {
+		if witness != nil && witness.profile.currentForecast().pilotDays >= firstDays {
+			hour = max(hour, witness.profile.currentForecast().from)
+		}
+	}
+	return hour
+}
+
 // closeIncidentsOfLaunch closes the incidents that were found by comparing the day of a launch with its pilot.
 func (s *Subject) closeIncidentsOfLaunch() {
-	f := s.profile.currentForecast()
 	for i := range s.detectors {
 		d := &s.detectors[i]
-		if d.incident.isOpen() && f.pilotDays >= firstDays && d.incident.since/minutesPerHour < f.from+hoursPerDay {
-			d.close(minuteOf(s.last))
+		if d.incident.isOpen() && s.launch() > 0 && d.incident.since/minutesPerHour < s.launch()+hoursPerDay {
+			d.close(1) // long ago, so that the default threshold applies at once
 		}
 	}
 }

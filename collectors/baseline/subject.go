@@ -38,6 +38,8 @@ type Spec struct {
 	Spare float64
 	// Lags says that a failure follows its observation by some minutes, as a handover follows the start of its chat.
 	Lags bool
+	// CountsChats says that each chat is one observation. A channel must have at most one such subject.
+	CountsChats bool
 	// Staffed says that the rate may be many times higher while a help desk is open.
 	Staffed bool
 
@@ -56,8 +58,9 @@ type Subject struct {
 	spec         *Spec
 	bot, channel string
 	profile      *Profile
-	frozen       bool         // a snapshot refers to the profile, so it must be copied before it changes
-	held         heldForecast // cached
+	frozen       bool // a snapshot refers to the profile, so it must be copied before it changes
+
+	sinceLaunch, beforeIncident partialForecast
 	cache
 	state
 }
@@ -111,7 +114,7 @@ func (s *Subject) Learn(at int64, count, sum uint32) {
 // Reset discards the subject's observations, closes its incidents and returns their number. It keeps the totals. As after a
 // recovery, the default threshold does not apply while its window overlaps a closed incident.
 func (s *Subject) Reset() (closed int) {
-	s.monitor.Remove(s)
+	s.monitor.untrack(s)
 	s.judge() // the gauges may already show an incident that the latest minute opens
 	for i := range s.detectors {
 		d := &s.detectors[i]
@@ -150,8 +153,8 @@ func (s *Subject) judge() (opened bool) {
 	s.closeIncidentsOfLaunch()
 	usual, known := s.usual()
 	if !known { // a run must not continue across observations that it has not seen
-		for i, d := range &s.detectors {
-			s.detectors[i] = detector{incident: d.incident}
+		for i := range s.detectors {
+			s.detectors[i] = detector{incident: s.detectors[i].incident}
 		}
 		return false
 	}

@@ -41,7 +41,9 @@ func TestSeedingAndCountingGiveSimilarForecasts(t *testing.T) {
 		turns := 2
 		if random.Float64() < 0.04 {
 			turn[0].Error, turn[1].Fallback = "timeout", hasSignals
-			turns = 8
+			if before == nil { // afterwards, the variance must come only from the forecast
+				turns = 8
+			}
 		}
 		chat := append([]event.Event{{Kind: event.MessageUser, Segment: "gold"}}, slices.Repeat(turn, turns)...)
 		if hasSignals && random.Float64() < 0.1 {

@@ -67,6 +67,10 @@ func firingAt(alert string, minute int) goal {
 	}
 }
 
+func notFiringAt(alert string, minute int) goal {
+	return func(sent []notification) bool { return !firingAt(alert, minute)(sent) }
+}
+
 func TestAlertsAreRightThroughoutTheLifeOfABot(t *testing.T) {
 	testutil.Slow(t)
 	t.Run("main", func(t *testing.T) { checkStories(t, lifecycleStories, 19) })
