@@ -26,7 +26,7 @@ func withoutFirstWeekend(days []lesson) []lesson {
 		return days
 	}
 	midweek := slices.DeleteFunc(slices.Clone(days), isWeekend)
-	if sizeOf(midweek) < enoughForRhythm {
+	if sizeOf(midweek) < max(enoughForRhythm, sizeOf(days)/10) {
 		return days
 	}
 	return midweek
