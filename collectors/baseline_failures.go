@@ -28,7 +28,7 @@ func (p *profiles) observeFailure(s *subject, f *session.Fact, count uint32) {
 	case n > MaxFailuresPerChat && p.hasEnoughPeers(s, f, n, peers):
 		s.FailurePairs += n - 1
 		s.Observe(f.Clock, count, 1)
-	case n <= MaxFailuresPerChat || s.HasIncident():
+	case n <= MaxFailuresPerChat || s.HasOpenIncident():
 		s.Observe(f.Clock, count, 1)
 	default:
 		s.ObserveUntested(f.Clock, count, n)

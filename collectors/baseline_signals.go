@@ -98,7 +98,7 @@ func (p *profiles) isNewToChannel(pair metric.Pair, signal evidence, clock int64
 // has changed, because chats can close a day late. An open incident delays the restart, because the profile would otherwise
 // learn the incident as usual.
 func (s *subject) restartIfDue(chat *session.Chat, clock int64) {
-	if s.restartIn == 0 || s.HasIncident() {
+	if s.restartIn == 0 || s.HasOpenIncident() {
 		return
 	}
 	isChanged := chat.Outcome == session.Abandoned && !chat.AwaitsReply

@@ -3,6 +3,7 @@ package collectors
 import (
 	"maps"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"strconv"
 	"testing"
@@ -157,6 +158,29 @@ func TestCheckpointWithoutDetectorsKeepsItsCountersAndIncident(t *testing.T) {
 
 	r.chat(24*6, 10*time.Minute, healthyChat...)
 	require.Empty(t, r.gauge(IncidentStart, 0))
+}
+
+// Commit ca1c544b introduced this form of the section, which ends after the detectors.
+func TestFirstFormOfTheDetectorsKeepsItsIncident(t *testing.T) {
+	r := newTrainedRun(Defaults())
+	r.chat(100, time.Second, toolFailure...)
+	r.chat(1, time.Minute, userMessage)
+	saved := encodeSections(r.set.Sections())
+	for i, s := range saved {
+		if s.Name == BaselinesSection || s.Name == DetectorsSection {
+			var err error
+			saved[i].Data, err = os.ReadFile("testdata/first_detectors/" + s.Name)
+			require.NoError(t, err)
+		}
+	}
+	r.set = New(Defaults())
+	require.NoError(t, r.set.Restore(saved))
+	require.False(t, r.set.BaselinesStopped())
+	require.Equal(t, map[string]float64{"tool_errors search up": 100}, r.gauge(IncidentObserved, 0))
+
+	r.chat(24*6, 10*time.Minute, healthyChat...)
+	require.Empty(t, r.gauge(IncidentStart, 0))
+	requireSameState(t, r.set, r.restarted(t).set)
 }
 
 func TestEvaluatorRetiresInAllBotsWithItsIncident(t *testing.T) {

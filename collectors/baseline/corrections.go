@@ -5,30 +5,6 @@ import (
 	"time"
 )
 
-// HasIncident reports whether an incident is open.
-func (s *Subject) HasIncident() bool { return s.hasOpenIncident() }
-
-// Sum returns the number of observations and the sum of their values, in the hours from one time to another.
-func (s *Subject) Sum(from, until int64) (count, sum float64) {
-	for hour := from / int64(time.Hour); hour <= until/int64(time.Hour); hour++ {
-		t := s.profile.at(hour)
-		count += float64(t.count)
-		sum += float64(t.sum)
-	}
-	return count, sum
-}
-
-// Failures returns the number of failures that the profile of a rate remembers, and the start of the first hour that has any.
-func (s *Subject) Failures() (n float64, first int64) {
-	s.profile.eachHour(func(hour int64, t *tally) {
-		if n == 0 {
-			first = hour * int64(time.Hour)
-		}
-		n += float64(t.sum)
-	})
-	return n, first
-}
-
 // ForgetBefore removes the hours that had ended by the given time from the profile. It changes neither totals nor incidents.
 func (s *Subject) ForgetBefore(at int64) {
 	p := s.edit()
@@ -64,6 +40,3 @@ func (p *Profile) eachHour(visit func(hour int64, t *tally)) {
 	}
 	visitDay(&p.today)
 }
-
-// LastObserved returns the time of the latest observation.
-func (s *Subject) LastObserved() int64 { return s.last }

@@ -6,6 +6,30 @@ import (
 	"time"
 )
 
+// Sum returns the number of observations and the sum of their values, in the hours from one time to another.
+func (s *Subject) Sum(from, until int64) (count, sum float64) {
+	for hour := from / int64(time.Hour); hour <= until/int64(time.Hour); hour++ {
+		t := s.profile.at(hour)
+		count += float64(t.count)
+		sum += float64(t.sum)
+	}
+	return count, sum
+}
+
+// Failures returns the number of failures that the profile of a rate remembers, and the start of the first hour that has any.
+func (s *Subject) Failures() (n float64, first int64) {
+	s.profile.eachHour(func(hour int64, t *tally) {
+		if n == 0 {
+			first = hour * int64(time.Hour)
+		}
+		n += float64(t.sum)
+	})
+	return n, first
+}
+
+// LastObserved returns the time of the latest observation.
+func (s *Subject) LastObserved() int64 { return s.last }
+
 // at returns the observations of an hour, which is counted from the Unix epoch.
 func (p *Profile) at(hour int64) tally {
 	number := hour / hoursPerDay

@@ -68,7 +68,7 @@ func (m *Monitor) startMinute(minute int64) (opened bool) {
 	m.minute = minute
 	m.preview = nil
 	for _, s := range m.pending {
-		wasOpen := s.hasOpenIncident()
+		wasOpen := s.HasOpenIncident()
 		wasTroubled := s.isTroubled()
 		if s.judge() {
 			m.track(s, wasOpen, wasTroubled)
@@ -83,13 +83,13 @@ func (m *Monitor) startMinute(minute int64) (opened bool) {
 	for _, s := range m.open {
 		s.explain(minute)
 	}
-	m.open = slices.DeleteFunc(m.open, func(s *Subject) bool { return !s.hasOpenIncident() })
+	m.open = slices.DeleteFunc(m.open, func(s *Subject) bool { return !s.HasOpenIncident() })
 	return opened
 }
 
 // track adds a subject to the lists of incidents to which it belongs, unless it is on them already.
 func (m *Monitor) track(s *Subject, wasOpen, wasTroubled bool) {
-	if s.hasOpenIncident() && !wasOpen {
+	if s.HasOpenIncident() && !wasOpen {
 		m.open = append(m.open, s)
 	}
 	if m.troubled == nil {
@@ -153,7 +153,8 @@ func (s *Subject) At(now int64) *Subject {
 	return cmp.Or(m.preview.subjects[s], s)
 }
 
-func (s *Subject) hasOpenIncident() bool {
+// HasOpenIncident reports whether any of the subject's tests has an open incident.
+func (s *Subject) HasOpenIncident() bool {
 	return s.detectors[0].incident.isOpen() || s.detectors[1].incident.isOpen()
 }
 

@@ -185,7 +185,7 @@ func (s *Subject) judge() (opened bool) {
 		}
 		opened = opened || s.detectors[i].incident.opened == minute
 	}
-	if !s.hasOpenIncident() && s.detectors[0].runs[0].isEmpty() {
+	if !s.HasOpenIncident() && s.detectors[0].runs[0].isEmpty() {
 		s.FailurePairs = 0
 	}
 	return opened

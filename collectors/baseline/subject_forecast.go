@@ -54,7 +54,7 @@ func (s *Subject) possibleIncident() *evidence {
 func (s *Subject) usual() (_ usual, known bool) {
 	f := s.forecast()
 	u := f.hours[s.profile.hour%hoursPerDay]
-	if !f.known || s.hasOpenIncident() {
+	if !f.known || s.HasOpenIncident() {
 		return u, f.known
 	}
 	if s.profile.mayBeLaunching() {
