@@ -71,6 +71,20 @@ func TestIncidentInTheFirstWeekIsNotLearnedAtOnce(t *testing.T) {
 	assert.False(t, l.incident[len(l.incident)-1], "so short a past cannot outweigh two weeks")
 }
 
+func TestLuckyFirstDaysOfASmallBotAreNotKept(t *testing.T) {
+	s := new(Monitor).Add(&Spec{Scale: Rate, Tests: []Test{Worse}}, "shop", "web")
+	const lucky = 60 // hours without a failure, after which 4% of the calls fail
+	for hour := range 30 * 24 {
+		var failures uint32
+		if hour >= lucky && hour%12 == 0 {
+			failures = 1
+		}
+		s.monitor.Advance(atHour(monday + hour))
+		s.Observe(atHour(monday+hour), 2, failures)
+	}
+	assert.False(t, s.HasHadIncident(0))
+}
+
 func TestHelpDeskMayOpenAfterALaunchAtAnyTime(t *testing.T) {
 	for born := 0; born < hoursPerWeek; born += 11 {
 		l := live(t, born+9*24, func(hour int) (int, float64) {

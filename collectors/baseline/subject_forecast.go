@@ -16,10 +16,11 @@ func (c *partialForecast) get(p *Profile, from, until int64) *forecast {
 	return c.forecast
 }
 
-// forecast returns the profile's forecast since the launch, unless that has learned from an incident that began in the first
-// week. The earlier observations then take its place, until the incident has five times as many or has lasted two weeks.
+// forecast returns the profile's forecast since the launch, unless that has learned from a clear incident that began in the
+// first week. The earlier observations then take its place, until the incident has five times as many or has lasted two weeks.
 func (s *Subject) forecast() *forecast {
 	const minTolerances, maxObservations, maxHours = 0.8, 5, 2 * hoursPerWeek
+	const missingByChance = 4 // failures, among the earlier observations
 	p := s.profile
 	f := p.currentForecast()
 	until := f.until
@@ -29,12 +30,15 @@ func (s *Subject) forecast() *forecast {
 
 	change := s.possibleIncident()
 	start := change.since / minutesPerHour
-	isLarge := change.excess() > minTolerances*change.tolerance // otherwise, the first days may just have been good ones
-	if !isLarge || start >= until || start-f.from >= hoursPerWeek || p.hour-start > maxHours {
+	surplus := change.excess() - minTolerances*change.tolerance
+	if surplus <= 0 || start >= until || start-f.from >= hoursPerWeek || p.hour-start > maxHours {
 		return f
 	}
 	earlier := s.beforeIncident.get(p, f.from, start)
 	if !earlier.known || change.count > maxObservations*earlier.size {
+		return f
+	}
+	if wasLuck := surplus/change.count < missingByChance/earlier.size; wasLuck {
 		return f
 	}
 	return earlier
