@@ -24,6 +24,7 @@ type savedSubject struct {
 	learner                 *learner
 	start                   int64
 	restartIn, failurePairs uint64
+	untested                untestedHours
 	baseline.Snapshot
 }
 
@@ -37,7 +38,7 @@ func (p *profiles) sections() []codec.Section {
 		first := len(all)
 		for _, s := range p.subjects {
 			if s.learner.GaugesOnly == gaugesOnly {
-				all = append(all, savedSubject{s.subjectKey, s.learner, s.start, s.restartIn, s.FailurePairs, s.Snapshot()})
+				all = append(all, savedSubject{s.subjectKey, s.learner, s.start, s.restartIn, s.FailurePairs, slices.Clone(s.untested), s.Snapshot()})
 			}
 		}
 		return all[first:]
@@ -59,6 +60,11 @@ func (p *profiles) sections() []codec.Section {
 		for i := range all {
 			w.Uint(all[i].restartIn)
 			w.Uint(all[i].failurePairs)
+			w.Uint(uint64(len(all[i].untested)))
+			for _, u := range all[i].untested {
+				w.Int(u.hour)
+				w.Uint(u.failures)
+			}
 		}
 		w.Uint(uint64(len(shown)))
 		for _, bot := range slices.Sorted(maps.Keys(shown)) {
@@ -107,6 +113,9 @@ func (p *profiles) restore(has func(section string) bool, read sectionReader) er
 		for _, s := range loaded {
 			s.restartIn = r.Uint()
 			s.FailurePairs = r.Uint()
+			for range r.Len(2) {
+				s.untested = append(s.untested, untestedHour{r.Int(), r.Uint()})
+			}
 		}
 		for range r.Len(2) {
 			bot := r.String()

@@ -1,6 +1,7 @@
 package collectors
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -19,54 +20,81 @@ const (
 	maxLearnedFailures = 50
 )
 
+const untestedHistory = int64(7 * 24 * time.Hour)
+
+// untestedHours lists the recent hours in which a subject had failures that it did not test, oldest first.
+type untestedHours []untestedHour
+
+type untestedHour struct {
+	hour     int64  // since the Unix epoch
+	failures uint64 // those that the profile has learned
+}
+
+func (list *untestedHours) add(clock int64, failures uint64) {
+	hour := clock / int64(time.Hour)
+	if len(list.since(clock)) == 0 {
+		*list = append(list.since(clock-untestedHistory), untestedHour{hour: hour})
+	}
+	(*list)[len(*list)-1].failures += failures
+}
+
+// since returns the hours that had not ended at the given time.
+func (list *untestedHours) since(at int64) untestedHours {
+	first, _ := slices.BinarySearchFunc(*list, at/int64(time.Hour), func(u untestedHour, hour int64) int { return cmp.Compare(u.hour, hour) })
+	return (*list)[first:]
+}
+
 // observeFailure observes an event that failed, and limits the influence of its chat.
 func (p *profiles) observeFailure(s *subject, f *session.Fact, count uint32) {
 	n, peers := p.sessions.AddFailure(f, s.item, maxLearnedFailures)
 	switch {
 	case n > maxLearnedFailures:
-		p.sessions.AddUntested(f, s.item, 0)
-	case n > MaxFailuresPerChat && p.hasEnoughPeers(s, f, n, peers):
+		s.untested.add(f.Clock, 0)
+	case n > MaxFailuresPerChat && s.hasEnoughPeers(n, peers, f.Clock):
 		s.FailurePairs += n - 1
 		s.Observe(f.Clock, count, 1)
 	case n <= MaxFailuresPerChat || s.HasOpenIncident():
 		s.Observe(f.Clock, count, 1)
 	default:
 		s.ObserveUntested(f.Clock, count, n)
-		p.sessions.AddUntested(f, s.item, 1)
+		s.untested.add(f.Clock, 1)
 	}
 }
 
 // hasEnoughPeers reports whether enough other chats have recently had n failures for the nth failure of a chat to be tested.
-func (p *profiles) hasEnoughPeers(s *subject, f *session.Fact, n uint64, peers float64) bool {
-	const usualHours, byChance = 4, 3
-	const history, lately = int64(7 * 24 * time.Hour), int64(6 * time.Hour)
+func (s *subject) hasEnoughPeers(n uint64, peers float64, clock int64) bool {
+	const usualHours, byChance, lately = 4, 3, 6
 	switch {
 	case float64(n) > failuresPerPeer*peers:
 		return false
 	case float64(n) <= failuresPerUsualPeer*peers:
 		return true
 	}
-	hours := p.sessions.Untested(s.pair, f.Kind, s.item, f.Clock-history, f.Clock-lately)
-	hours = slices.DeleteFunc(hours, func(untested uint64) bool { return untested <= byChance })
-	return len(hours) < usualHours
+	hours := 0
+	for _, u := range s.untested.since(clock - untestedHistory) {
+		if u.failures > byChance && u.hour <= clock/int64(time.Hour)-lately {
+			hours++
+		}
+	}
+	return hours < usualHours
 }
 
 // thresholdApplies reports whether the KPI's default threshold applies to a subject. The rule reads the KPI's counters, which
 // have all failures, so the threshold does not apply if only the repeated failures of single chats exceed it.
-func (p *profiles) thresholdApplies(s *subject, now int64) bool {
+func (s *subject) thresholdApplies(now int64) bool {
 	l := s.learner
 	applies := s.At(now).ThresholdApplies(now)
 	if !applies || !l.capped {
 		return applies
 	}
 	from := now - int64(l.Threshold.Window)
-	hours := p.sessions.Untested(s.pair, l.kinds[0], s.item, from, now)
+	hours := s.untested.since(from)
 	if len(hours) == 0 {
 		return true
 	}
 	var untested float64
-	for _, n := range hours {
-		untested += float64(n)
+	for _, u := range hours {
+		untested += float64(u.failures)
 	}
 	const spare = 2 * MaxFailuresPerChat // the tested failures of such a chat, and as many by chance
 	count, failures := s.Sum(from, now)

@@ -56,6 +56,7 @@ type learner struct {
 	*Baseline
 	outcome            string
 	needs, changesWith evidence           // see Measure
+	shownBy            *metric.Def        // see Measure
 	count, sum         Tally              // the denominator and the numerator of the measure
 	limit              *metric.LabelLimit // limits the items; nil if the baseline has none
 	quota              *quota
@@ -75,7 +76,8 @@ type subject struct {
 	start   int64 // stream time at which the series were created
 	*baseline.Subject
 	hasIncidentSeries [baseline.MaxTests]bool
-	restartIn         uint64            // if not 0, the number of chats after which the profile starts again
+	restartIn         uint64 // if not 0, the number of chats after which the profile starts again
+	untested          untestedHours
 	seeds             *baseline.Profile // until Set.StartBaselines, the seeds that complete a stored profile
 }
 
@@ -101,6 +103,7 @@ func newProfiles(modules []*Module, pairs *metric.Pairs, sessions *session.State
 func (p *profiles) addLearner(b *Baseline, m *Measure, limit *metric.LabelLimit) {
 	l := &learner{Baseline: b, outcome: m.Outcome, count: *m.KPI.PerChat.Denominator, quota: p.quotaOf(b)}
 	l.needs = m.needs
+	l.shownBy = m.shownBy
 	l.changesWith = m.changesWith
 	if sum := m.KPI.PerChat.Numerator; sum != nil {
 		l.sum = *sum

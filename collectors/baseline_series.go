@@ -105,7 +105,7 @@ func (p *profiles) newFamilies() []*baselineFamily {
 		}),
 		status(IncidentExplained, incidents, func(s baseline.Status) float64 { return s.Explained }),
 		gauge(ThresholdApplies, &p.series.thresholds, func(s baselineSeries, now int64) float64 {
-			return float64(oneIf(p.thresholdApplies(s.subject, now)))
+			return float64(oneIf(s.thresholdApplies(now)))
 		}),
 		gauge(RecentRate, &p.series.rates, baselineSeries.Recent),
 		gauge(BaselineLearning, &p.series.bots, func(s baselineSeries, _ int64) float64 { return float64(oneIf(s.IsLearning())) }),

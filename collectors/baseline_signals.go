@@ -144,12 +144,15 @@ func (p *profiles) forgetBeforeSignal(bot string, signal evidence, total float64
 
 // eachSignal visits the signals that the KPI counters have of each bot, with the number of times that they appeared.
 func (s *Set) eachSignal(visit func(bot string, signal evidence, total float64)) {
-	for bit, d := range []*metric.Def{HandoverChats, Fallbacks, ChatsOutcome} { // in the order of the constants
-		signal := evidence(1 << bit)
-		f, _ := s.families[slices.IndexFunc(s.families, func(f metric.Family) bool { return f.Def() == d })].(metric.Scalars)
+	for _, l := range s.profiles.learners {
+		signal := l.needs
+		if signal == 0 {
+			continue
+		}
+		f, _ := s.families[slices.IndexFunc(s.families, func(f metric.Family) bool { return f.Def() == l.shownBy })].(metric.Scalars)
 		totals := map[string]float64{}
 		for i, n := range f.Read(nil, 0) {
-			if labels := f.Labels(nil, i); n > 0 && (d != ChatsOutcome || labels[2] == session.Escalated.String()) {
+			if labels := f.Labels(nil, i); n > 0 && (signal != hasEscalations || labels[2] == session.Escalated.String()) {
 				totals[labels[0]] += n
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,9 +16,8 @@ import (
 var (
 	plainReply = event.Event{Kind: event.MessageBot}
 	plainChat  = []event.Event{inSegment("gold"), plainReply, chatEnd}
-	// chatsWithSignals holds a chat that shows a signal, for each baseline that it affects.
+	// chatsWithSignals holds a chat that shows a signal, for each baseline that it affects. The handover module adds its own.
 	chatsWithSignals = map[string][]event.Event{
-		"handover":                       {inSegment("gold"), plainReply, handover, chatEnd},
 		"segment_outcome gold escalated": {inSegment("gold"), {Kind: event.MessageOperator}, chatEnd},
 		"fallback":                       {inSegment("gold"), fallback, chatEnd},
 		"abandonment":                    {inSegment("gold"), fallback, chatEnd},
@@ -82,9 +82,11 @@ func TestSignalThatAppearsLaterIsNoIncident(t *testing.T) {
 }
 
 func TestSignalOfATestChatOrAnotherChannelDoesNotProveAYoungRateOfZero(t *testing.T) {
-	for _, subject := range []string{"handover", "fallback"} {
+	for subject, chat := range chatsWithSignals {
+		if strings.Contains(subject, "escalated") { // an operator's message is no signal of its channel
+			continue
+		}
 		for _, channel := range []string{"web", "app"} {
-			chat := chatsWithSignals[subject]
 			r := newBaselineRun(Defaults())
 			for i, e := range chat {
 				e.ID, e.Bot, e.Channel, e.Chat = "test"+strconv.Itoa(i), "b", channel, "test"
@@ -129,11 +131,11 @@ func TestTrueRateOfZeroAlertsWhenItBreaks(t *testing.T) {
 
 func TestUpgradeKeepsTheZerosOfASignalThatIsOlderThanTheProfile(t *testing.T) {
 	r := newBaselineRun(Defaults())
-	r.chat(1, 0, chatsWithSignals["handover"]...)
+	r.chat(1, 0, chatsWithSignals["fallback"]...)
 	r.mixedDays(30, plainChat)
-	r.mixedDays(1, chatsWithSignals["handover"])
+	r.mixedDays(1, chatsWithSignals["fallback"])
 	r.upgrade(t)
-	require.Contains(t, r.gauge(IncidentStart, 0), "handover up")
+	require.Contains(t, r.gauge(IncidentStart, 0), "fallback up")
 }
 
 func TestFirstFallbacksCanBeAnOutage(t *testing.T) {

@@ -121,7 +121,7 @@ var (
 			Name: "fallback", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Causes: llmOutage, Aftermath: time.Hour,
 			Threshold: baseline.Threshold{Value: 0.2, Window: time.Hour, Exempts: baseline.FewChats},
 		},
-		Measures: []Measure{{KPI: FallbackRate, needs: hasFallbacks}},
+		Measures: []Measure{{KPI: FallbackRate, needs: hasFallbacks, shownBy: Fallbacks}},
 		kinds:    []event.Kind{event.MessageBot}, capped: true,
 	}
 	AbandonmentBaseline = &Baseline{

@@ -94,7 +94,7 @@ var HandoverBaseline = &Baseline{
 		Causes: llmOutage, Aftermath: time.Hour,
 		Threshold: baseline.Threshold{Value: 0.3, Window: 24 * time.Hour, Exempts: baseline.UsuallyNear},
 	},
-	Measures: []Measure{{KPI: ChatsHandoverRate.perChat(firstRequests, chatStarts), needs: hasHandovers}},
+	Measures: []Measure{{KPI: ChatsHandoverRate.perChat(firstRequests, chatStarts), needs: hasHandovers, shownBy: HandoverChats}},
 	kinds:    event.KindsWithRole(event.UserActs),
 }
 

@@ -9,7 +9,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-func init() { unlistedKPIs["handover"] = []KPI{Takeovers} }
+func init() {
+	unlistedKPIs["handover"] = []KPI{Takeovers}
+	chatsWithSignals["handover"] = []event.Event{inSegment("gold"), plainReply, handover, chatEnd}
+}
 
 func TestHandoverCauseIsInferred(t *testing.T) {
 	fallback := ev(2, "message.bot", `"fallback":true`)

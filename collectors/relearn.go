@@ -19,7 +19,7 @@ type Relearned struct {
 }
 
 // kpiOfOutcome makes a channel's KPI select the same KPI of its segments, which would otherwise report the change again.
-var kpiOfOutcome = map[string]string{"escalated": HandoverBaseline.Name, "abandoned": AbandonmentBaseline.Name}
+var kpiOfOutcome = map[string]string{"escalated": "handover", "abandoned": "abandonment"}
 
 // Relearn resets the selected baselines and closes their incidents. Counters keep their values. If no baseline matches,
 // it changes nothing and returns an error. Otherwise, the Set must only be saved afterwards.
@@ -42,6 +42,7 @@ func (s *Set) Relearn(f BaselineFilter) (Relearned, error) {
 	for _, subject := range selected {
 		result.KPIs = append(result.KPIs, subject.learner.Name)
 		result.Incidents += subject.Reset()
+		subject.untested = nil
 	}
 	slices.Sort(result.KPIs)
 	result.KPIs = slices.Compact(result.KPIs)

@@ -50,7 +50,7 @@ var SegmentBaseline = &Baseline{
 	},
 	Per: []metric.Label{Segment, SegmentChats.Label("outcome")},
 	Measures: []Measure{
-		segmentMeasure(session.Escalated, Measure{needs: hasEscalations, changesWith: hasHandovers}),
+		segmentMeasure(session.Escalated, Measure{needs: hasEscalations, shownBy: ChatsOutcome, changesWith: hasHandovers}),
 		segmentMeasure(session.Abandoned, Measure{changesWith: hasFallbacks}),
 	},
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
@@ -22,7 +21,7 @@ const maxFailureRecords = 1 << 17
 type failures struct {
 	// chats assigns a serial number to the key of each chat that had a failure. Deleting that record resets all counts of the chat.
 	chats table.LRU[uint64]
-	// counts holds the failures of each chat, and the records of peers and of untested failures. See hasher.failure for the keys.
+	// counts holds the failures of each chat, and the records of peers. See hasher.failure for the keys.
 	counts table.LRU[failureCount]
 	serial uint64 // the last number assigned
 }
@@ -58,37 +57,17 @@ func (t *State) AddFailure(f *Fact, item string, limit uint64) (n uint64, peers 
 }
 
 // addPeer records that a chat has had n failures, and returns the number of other chats that did so before. Their weight
-// halves every hour. The record holds the key of the latest chat and the bits of the total weight.
+// halves every hour. The record holds the bits of the total weight, and too few bits of the latest chat's key to identify it.
 func (t *State) addPeer(f *Fact, item string, n uint64) (peers float64) {
-	key := t.pairKey(f.Pair, f.Kind, item, n)
+	key := t.hash.failure(uint64(f.Pair)<<32|n, f.Kind, item)
+	own := t.keyOf(f)%math.MaxUint16 + 1
 	latest, at, _ := t.failures.counts.Get(key)
-	if latest.serial == t.keyOf(f) { // a chat is not its own peer, even after a pause
+	if latest.serial == own { // a chat is not its own peer, even after a pause
 		return 0
 	}
 	peers = math.Float64frombits(latest.n) * math.Exp2(-time.Duration(t.clock-at).Hours())
-	*t.touchCount(key, 0) = failureCount{t.keyOf(f), math.Float64bits(peers + 1)}
+	*t.touchCount(key, 0) = failureCount{own, math.Float64bits(peers + 1)}
 	return peers
-}
-
-// AddUntested records that the event of the latest Fact is a failure that its baseline does not test, and adds n to the
-// total of the current hour.
-func (t *State) AddUntested(f *Fact, item string, n uint64) {
-	t.touchCount(t.pairKey(f.Pair, f.Kind, item, uint64(t.clock/int64(time.Hour))), 0).n += n
-}
-
-// Untested returns the total of AddUntested in each hour in which it was called, from one time to another.
-func (t *State) Untested(pair metric.Pair, kind event.Kind, item string, from, until int64) (totals []uint64) {
-	for hour := from / int64(time.Hour); hour <= until/int64(time.Hour); hour++ {
-		if count, _, ok := t.failures.counts.Get(t.pairKey(pair, kind, item, uint64(hour))); ok {
-			totals = append(totals, count.n)
-		}
-	}
-	return totals
-}
-
-// pairKey returns the key of a record that belongs to no chat. The index is a number of failures or an hour, which is much higher.
-func (t *State) pairKey(pair metric.Pair, kind event.Kind, item string, index uint64) uint64 {
-	return t.hash.failure(uint64(pair)<<32|index, kind, item)
 }
 
 // touchCount returns a record for writing, after resetting it if it was last changed at or before the cutoff.

@@ -190,7 +190,8 @@ func TestRunbookCommandsRun(t *testing.T) {
 	commands := ""
 	// Sort the commands, because "nats stream add" fails once "nats stream edit" has changed the stream.
 	for _, command := range slices.Sorted(maps.Keys(list)) {
-		if command != "bot-exporter report" && !strings.Contains(command, "step-down") { // these two have their own tests
+		hasOwnTest := command == "bot-exporter report" || command == "bot-exporter relearn" || strings.Contains(command, "step-down")
+		if !hasOwnTest {
 			commands += command + "\n"
 		}
 	}
