@@ -20,7 +20,7 @@ func (c *partialForecast) get(p *Profile, from, until int64) *forecast {
 // first week. The earlier observations then take its place, until the incident has five times as many or has lasted two weeks.
 func (s *Subject) forecast() *forecast {
 	const minTolerances, maxObservations, maxHours = 0.8, 5, 2 * hoursPerWeek
-	const missingByChance = 4 // failures, among the earlier observations
+	const missingByChance = 8 // failures, among the earlier observations
 	p := s.profile
 	f := p.currentForecast()
 	until := f.until
@@ -30,15 +30,15 @@ func (s *Subject) forecast() *forecast {
 
 	change := s.possibleIncident()
 	start := change.since / minutesPerHour
-	surplus := change.excess() - minTolerances*change.tolerance
-	if surplus <= 0 || start >= until || start-f.from >= hoursPerWeek || p.hour-start > maxHours {
+	isLarge := change.excess() > minTolerances*change.tolerance
+	if !isLarge || start >= until || start-f.from >= hoursPerWeek || p.hour-start > maxHours {
 		return f
 	}
 	earlier := s.beforeIncident.get(p, f.from, start)
 	if !earlier.known || change.count > maxObservations*earlier.size {
 		return f
 	}
-	if wasLuck := surplus/change.count < missingByChance/earlier.size; wasLuck {
+	if wasLuck := change.size()*earlier.size < missingByChance; wasLuck {
 		return f
 	}
 	return earlier

@@ -102,7 +102,7 @@ func firstWeekStories() []story {
 		{name: "pilot-low", alerts: mainAlerts, sizes: []int{1000}, watched: days(21, 35),
 			changes: with(handoverRate(0.15), pilot(launch+14*hour, 0.015, handoverRate(0.02), rated(csat48), responseRate(0.5))),
 			goals:   []goal{quietIn(anyAlert, always)}},
-		{name: "pilot-with-many-ratings", alerts: "CSAT", sizes: []int{500}, watched: days(14, 21),
+		{name: "pilot-with-many-ratings", alerts: csatAlerts, sizes: []int{500}, watched: days(14, 21),
 			changes: with(pilot(14*day, 0.06, rated(csat48), responseRate(1))),
 			goals:   []goal{quietIn(anyAlert, from(15*day)), notFiringAt(anyAlert, 15*day+6*hour)}},
 		{name: "pilot-and-small-launch", alerts: mainAlerts, sizes: []int{300}, watched: days(10, 24),
