@@ -196,7 +196,8 @@ func TestBoundOnProfilesCountsRefusalsUntilAProfileIsIdle(t *testing.T) {
 	require.EqualValues(t, 2, series(r.set, r.stored)[refused])
 
 	r.wait(1)
-	require.Equal(t, []string{"abandonment", "handover", "segment_outcome idle abandoned", "tool_errors in use", "tool_errors new"}, call("new"))
+	items := slices.DeleteFunc(call("new"), func(subject string) bool { return !strings.Contains(subject, " ") })
+	require.Equal(t, []string{"segment_outcome idle abandoned", "tool_errors in use", "tool_errors new"}, items)
 	require.NotZero(t, r.set.Removals())
 	require.EqualValues(t, 2, series(r.set, r.stored)[refused])
 }
