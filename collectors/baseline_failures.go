@@ -46,7 +46,7 @@ func (list *untestedHours) since(at int64) untestedHours {
 
 // observeFailure observes an event that failed, and limits the influence of its chat.
 func (p *profiles) observeFailure(s *subject, f *session.Fact, count uint32) {
-	n, peers := p.sessions.AddFailure(f, s.item, maxLearnedFailures)
+	n, peers := p.sessions.AddFailure(f, s.item, maxLearnedFailures, s.retryPause(f.Clock))
 	switch {
 	case n > maxLearnedFailures:
 		s.untested.add(f.Clock, 0)
@@ -59,6 +59,17 @@ func (p *profiles) observeFailure(s *subject, f *session.Fact, count uint32) {
 		s.ObserveUntested(f.Clock, count, n)
 		s.untested.add(f.Clock, 1)
 	}
+}
+
+// retryPause returns the longest pause after which a chat's next failure still counts as a retry. It is 0 if nothing has
+// succeeded for that long, because the fault may then lie with the subject, whose only caller can be a periodic job.
+func (s *subject) retryPause(clock int64) time.Duration {
+	const pause = 3 * time.Hour
+	count, failures := s.Sum(clock-int64(pause), clock)
+	if failures >= count {
+		return 0
+	}
+	return pause
 }
 
 // hasEnoughPeers reports whether enough other chats have recently had n failures for the nth failure of a chat to be tested.

@@ -57,6 +57,27 @@ func TestTwoFailingChatsAreAnIncidentOnlyIfSuchChatsAreUnusual(t *testing.T) {
 	}
 }
 
+func TestSlowRetriesAreAnIncidentOnlyIfNothingSucceeds(t *testing.T) {
+	good, bad := callOf("search", ""), callOf("search", "timeout")
+	for _, pause := range []time.Duration{35 * time.Minute, time.Hour, 2 * time.Hour} {
+		for _, others := range []int{0, 5} {
+			r := newBaselineRun(Defaults())
+			run := func(length time.Duration, calls ...event.Event) {
+				for range length / pause {
+					r.send("job", calls...)
+					r.chat(others, 0, good)
+					r.wait(pause)
+				}
+			}
+			run(10*day, good, good)
+			run(8*time.Hour, bad, bad)
+			require.Equal(t, others == 0, len(r.gauge(IncidentStart, 0)) > 0, "every %s, with %d other calls", pause, others)
+			run(2*day, bad, bad)
+			require.Equal(t, others == 0, len(r.gauge(IncidentStart, 0)) > 0, "every %s, with %d other calls", pause, others)
+		}
+	}
+}
+
 func TestPauseBetweenFailingChatsIsNoRecovery(t *testing.T) {
 	good := times(10, callOf("search", ""))
 	r := newBaselineRun(Defaults())
@@ -134,6 +155,18 @@ func TestCapOnCalls(t *testing.T) {
 				r.wait(20 * time.Minute)
 			}
 		}, "50 of 50"},
+		"outlasts the idle timeout if other calls succeed": {func(r *baselineRun) {
+			r.send("c", failed...)
+			r.wait(2 * time.Hour)
+			r.send("other", callOf("search", ""))
+			r.send("c", failed...)
+		}, "50 of 51"},
+		"ends after three hours although other calls succeed": {func(r *baselineRun) {
+			r.send("c", failed...)
+			r.wait(3 * time.Hour)
+			r.send("other", callOf("search", ""))
+			r.send("c", failed...)
+		}, "100 of 101"},
 		"ends after the idle timeout if the bot reports only calls": {func(r *baselineRun) {
 			r.send("c", failed...)
 			r.wait(Defaults().Session.IdleTimeout)

@@ -31,8 +31,9 @@ type failureCount struct{ serial, n uint64 }
 
 // AddFailure counts the event of the latest Fact as a failure of its chat. The item, such as a tool, subdivides the counts and
 // may be empty. It returns the chat's number of failures of that kind, which is 1 without a chat. If that number is between 2 and
-// the limit, it also returns how many other chats have recently reached it.
-func (t *State) AddFailure(f *Fact, item string, limit uint64) (n uint64, peers float64) {
+// the limit, it also returns how many other chats have recently reached it. The count lasts for at least minPause without a
+// failure, unless a new chat starts with the same ID.
+func (t *State) AddFailure(f *Fact, item string, limit uint64, minPause time.Duration) (n uint64, peers float64) {
 	if f.Chat == "" {
 		return 1, 0
 	}
@@ -41,7 +42,7 @@ func (t *State) AddFailure(f *Fact, item string, limit uint64) (n uint64, peers 
 		t.failures.serial++
 		*serial = t.failures.serial
 	}
-	count := t.touchCount(t.hash.failure(t.keyOf(f), f.Kind, item), t.failureCutoff(f))
+	count := t.touchCount(t.hash.failure(t.keyOf(f), f.Kind, item), t.failureCutoff(f, minPause))
 	if count.serial != *serial {
 		*count = failureCount{serial: *serial}
 	}
@@ -80,9 +81,9 @@ func (t *State) touchCount(key uint64, cutoff int64) *failureCount {
 
 // failureCutoff returns the time at or before which a count has expired. If a bot reports only calls, no
 // event ever starts another chat with the same ID, so the idle timeout stands in for the end of the chat.
-func (t *State) failureCutoff(f *Fact) int64 {
+func (t *State) failureCutoff(f *Fact, minPause time.Duration) int64 {
 	if f.Kind.Has(event.Standalone) && t.chats.Get(t.keyOf(f)) == 0 {
-		return t.clock - int64(t.chats.timeouts[t.chats.classOf(f.Channel)])
+		return t.clock - max(int64(t.chats.timeouts[t.chats.classOf(f.Channel)]), int64(minPause))
 	}
 	return t.clock - t.ratings.window
 }

@@ -23,7 +23,7 @@ func TestFailuresAreBoundedAndForgotten(t *testing.T) {
 			e := event.Event{Kind: event.LLMCalled}
 			for i := range maxFailureRecords + 1 {
 				e.Chat = strconv.Itoa(i)
-				s.AddFailure(s.reset(&e), "", 1)
+				s.AddFailure(s.reset(&e), "", 1, 0)
 			}
 			require.Equal(t, maxFailureRecords, s.failures.chats.Len())
 			require.Equal(t, maxFailureRecords, s.failures.counts.Len())
