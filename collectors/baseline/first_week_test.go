@@ -112,3 +112,22 @@ func TestThresholdAppliesWhileTheRateIsImplausible(t *testing.T) {
 	assert.NotContains(t, l.applies[10:fixed], false)
 	assert.NotContains(t, l.applies[fixed+6:], true)
 }
+
+func TestImplausibleRateBecomesUsualAfterThreeWeeks(t *testing.T) {
+	const threeWeeks = 3 * hoursPerWeek
+	l := live(t, 5*hoursPerWeek, func(int) (int, float64) { return 12, 0.91 })
+	assert.NotContains(t, l.applies[2*24:threeWeeks], false)
+	assert.NotContains(t, l.applies[threeWeeks+24:], true)
+}
+
+func TestThresholdAppliesToAnEstablishedBotWhoseRateBecomesImplausible(t *testing.T) {
+	const start = 4 * hoursPerWeek
+	l := live(t, start+2*hoursPerWeek, func(hour int) (int, float64) {
+		if hour < start {
+			return 2, 0.72
+		}
+		return 2, 0.93
+	})
+	last := len(l.applies) - 1
+	assert.True(t, l.applies[last] || l.incident[last])
+}

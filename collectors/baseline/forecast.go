@@ -43,6 +43,7 @@ type forecast struct {
 	from, until int64   // the hours that it was learned from
 	days        int     // with observations in that time
 	size        float64 // observations on the ordinary days among them
+	rate        float64 // the average of those observations, as a share of the scale
 	pilotDays   int     // the earlier days that it leaves out
 	launch      launchSigns
 }
@@ -81,7 +82,7 @@ func (p *Profile) newForecast(past []day) *forecast {
 	swing = math.Sqrt(swing*swing + noise.dispersion/(all.size*variance(all.rate())))
 
 	f := &forecast{
-		known: true, from: days[0].number * hoursPerDay, days: len(days), size: all.size,
+		known: true, from: days[0].number * hoursPerDay, days: len(days), size: all.size, rate: all.rate(),
 		pilotDays: len(lessons) - len(days), launch: launchSignsAfter(scale, days),
 	}
 	unit := scale.Worst - scale.Best

@@ -25,7 +25,7 @@ func (s *Subject) ThresholdApplies(now int64) bool {
 }
 
 // UsuallyNear exempts a subject that has no usual rate yet, or whose rate comes near the threshold on a slightly bad day.
-// It never exempts a rate that is implausible for a healthy bot.
+// It does not exempt a rate that is implausible for a healthy bot, until that rate has become usual.
 func UsuallyNear(p *Profile, t *Threshold) bool {
 	const near, nearInFirstWeek = 0.8, 0.5 // shares of the threshold
 	f := p.currentForecast()
@@ -57,7 +57,8 @@ func (p *Profile) isImplausible(f *forecast) bool {
 	isClear := func(s sample, standardErrors float64) bool {
 		return s.failures > healthy*s.size+standardErrors*math.Sqrt(variance(healthy)*s.size)
 	}
-	if p.latest(hoursPerDay*time.Hour).rate() < healthy {
+	hasBecomeUsual := f.known && f.rate > healthy && p.hour-f.from > 3*hoursPerWeek
+	if hasBecomeUsual || p.latest(hoursPerDay*time.Hour).rate() < healthy {
 		return false
 	}
 	from := max(f.from, p.hour-hoursPerWeek)

@@ -24,7 +24,7 @@ func kpiAlerts() []alertSpec {
 			parts:    "included a request for a human agent",
 			meaning:  "Users ask for a human agent in a high percentage of chats.",
 			baseline: collectors.HandoverBaseline, affected: "chats had a handover",
-			oftenHigh: true, exempt: ", or to a bot below 85% that is new or usually reaches 24%",
+			oftenHigh: true, exempt: ", or to a bot that usually reaches 24% or is new and below 85%",
 		}.highOrUnusual).explainedBy(llmErrors),
 		// This rule exists only if the user has configured it, or if BotHandoverRateHigh does not compare with usual values.
 		alert("BotHandoverRateAboveLastWeek", LastWeek{
