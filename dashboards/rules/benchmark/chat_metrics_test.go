@@ -32,7 +32,7 @@ type failureRate struct {
 }
 
 func (r *failureRate) add(minute int, failed bool, failuresInChat *int) {
-	if !failed || *failuresInChat < collectors.MaxFailuresPerChat { // the exporter tests more if other chats fail as often
+	if !failed || *failuresInChat < collectors.MaxFailuresPerChat { // see eventSimulator for the complete rule
 		r.baseline.add(minute, oneIf(failed))
 	}
 	if failed {

@@ -22,6 +22,10 @@ type world struct {
 	ratingsArrive int     // if set, the minute until which ratings are held back
 	scriptedChats float64 // extra chats a minute, each with a handover and a rating of 1
 	angryMessages float64 // extra messages a minute in a single chat, each with a fallback and negative feedback
+
+	// Only an [eventSimulator] reads these fields.
+	brokenChats   float64 // share of the chats whose tool calls all fail
+	retryInterval int     // if set, a single chat repeats its failed tool calls after this many minutes
 }
 
 // A change makes a world differ from the ordinary world.

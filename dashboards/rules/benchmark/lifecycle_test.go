@@ -34,6 +34,7 @@ type story struct {
 	monitoring   monitoring
 	watched      period
 	goals        []goal // most bots of each size must meet all of them
+	fromEvents   bool   // use an [eventSimulator]; the fields below then have no effect
 
 	born      int // the bot has no chats and no series before this minute
 	renamed   int // if set, the chats have another channel from this minute on
@@ -75,6 +76,7 @@ func TestAlertsAreRightThroughoutTheLifeOfABot(t *testing.T) {
 	testutil.Slow(t)
 	t.Run("main", func(t *testing.T) { checkStories(t, lifecycleStories, 19) })
 	t.Run("first weeks", func(t *testing.T) { checkStories(t, firstWeekStories(), 0) })
+	t.Run("events", func(t *testing.T) { checkStories(t, eventStories(), 0) })
 }
 
 func checkStories(t *testing.T, stories []story, minPassed int) {
@@ -133,12 +135,32 @@ func (s story) check(t *testing.T) (result string, met bool) {
 // watch returns the notifications of one bot.
 func (s story) watch(t *testing.T, size, number int) []notification {
 	name := fmt.Sprintf("b%d-%d", size, number)
-	chatsIn := func(p period) *activity {
-		random := newRandom(1, uint64(crc32.ChecksumIEEE([]byte(name))))
-		only := func(w *world) { w.traffic *= oneIf(p.contains(w.minute)) }
-		return simulateChats(random, float64(size), s.watched.until, append(slices.Clone(s.changes), only))
-	}
 	m := s.monitoring
+	history := s.simulate(t, size, uint64(crc32.ChecksumIEEE([]byte(name))))
+	var alerts []promtest.Alert
+	watched := s.watched
+	if s.dataLost > 0 {
+		alerts = m.evaluate(t, history, period{watched.from, s.dataLost}).Alerts()
+		history = since(history, "web", s.dataLost)
+		watched.from = s.dataLost
+	}
+	sent := notify(t, append(alerts, m.evaluate(t, history, watched).Alerts()...), s.watched)
+	for _, n := range sent {
+		n.log(t, name)
+	}
+	return sent
+}
+
+// simulate returns the series of one bot.
+func (s story) simulate(t *testing.T, size int, stream uint64) promtest.History {
+	m := s.monitoring
+	if s.fromEvents {
+		return m.scrapeEvents(newRandom(1, stream), float64(size), s.watched.until, s.changes)
+	}
+	chatsIn := func(p period) *activity {
+		only := func(w *world) { w.traffic *= oneIf(p.contains(w.minute)) }
+		return simulateChats(newRandom(1, stream), float64(size), s.watched.until, append(slices.Clone(s.changes), only))
+	}
 	channels := []*activity{chatsIn(period{s.born, cmp.Or(s.renamed, never)})}
 	if s.renamed > 0 {
 		channels = append(channels, chatsIn(period{s.renamed, never}))
@@ -152,20 +174,7 @@ func (s story) watch(t *testing.T, size, number int) []notification {
 		}
 	}
 	history = since(history, "web", s.born)
-	history = since(history, "app", s.renamed)
-
-	var alerts []promtest.Alert
-	watched := s.watched
-	if s.dataLost > 0 {
-		alerts = m.evaluate(t, history, period{watched.from, s.dataLost}).Alerts()
-		history = since(history, "web", s.dataLost)
-		watched.from = s.dataLost
-	}
-	sent := notify(t, append(alerts, m.evaluate(t, history, watched).Alerts()...), s.watched)
-	for _, n := range sent {
-		n.log(t, name)
-	}
-	return sent
+	return since(history, "app", s.renamed)
 }
 
 // forget removes everything before a minute.

@@ -94,8 +94,7 @@ func (m monitoring) evaluate(t *testing.T, history promtest.History, p period) *
 
 // scrape returns the series of a bot that the rules read. A sample includes the events of all earlier minutes.
 func (m monitoring) scrape(t *testing.T, channels ...*activity) promtest.History {
-	ready := labels.FromStrings("__name__", "bot_exporter_ready", "job", "bot-exporter")
-	history := promtest.History{m.series(ready, period{0, channels[0].minutes}, func(int) float64 { return 1 })}
+	history := m.readiness(channels[0].minutes)
 	var e exporter
 	for i, a := range channels {
 		name := []string{"web", "app", "whatsapp", "voice"}[i]
@@ -103,7 +102,15 @@ func (m monitoring) scrape(t *testing.T, channels ...*activity) promtest.History
 		history = append(history, m.scrapeCounters(t, channel, a)...)
 		e.addChannel(channel, a)
 	}
-	history = append(history, m.scrapeGauges(&e, channels[0].minutes)...)
+	return sorted(append(history, m.scrapeGauges(&e, channels[0].minutes)...))
+}
+
+func (m monitoring) readiness(minutes int) promtest.History {
+	ready := labels.FromStrings("__name__", "bot_exporter_ready", "job", "bot-exporter")
+	return promtest.History{m.series(ready, period{0, minutes}, func(int) float64 { return 1 })}
+}
+
+func sorted(history promtest.History) promtest.History {
 	slices.SortFunc(history, func(a, b promql.Series) int { return labels.Compare(a.Metric, b.Metric) })
 	return history
 }

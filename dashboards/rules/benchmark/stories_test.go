@@ -133,6 +133,9 @@ func firstWeekStories() []story {
 			changes: with(everyWeek(5*day, 2*day, handoverRate(0.3))),
 			goals:   []goal{quietIn(anyAlert, from(week+day))}},
 	}
+	stories = append(stories, story{name: "hands-over-by-design", alerts: handoverAlerts, sizes: []int{500}, watched: days(0, 30),
+		changes: with(handoverRate(0.9)),
+		goals:   []goal{firingAt(rateHigh, 20*day), notFiringAt(anyAlert, 23*day), quietIn(anyAlert, from(2*day))}})
 	// These launches fall on each day of the week, at different times.
 	for born := 9 * hour; born < week; born += day + 5*hour/2 {
 		name := timeOf(born).Format("Mon-15")
@@ -145,6 +148,37 @@ func firstWeekStories() []story {
 		stories = append(stories, story{name: "broken-" + name, alerts: handoverAlerts, born: born, watched: lasting(born, 4*day),
 			changes: with(during(period{0, born + 2*day}, handoverRate(0.91))),
 			goals:   []goal{sends(fired, rateHigh, lasting(born, day)), firingAt(rateHigh, born+2*day), quietIn(anyAlert, from(born+day))}})
+	}
+	return stories
+}
+
+func eventStories() []story {
+	const toolErrors, signalStart = "ToolErrors", 10*day + 11*hour
+	usualErrors := func(w *world) { w.toolErrors = 0.02 }
+	stories := []story{
+		{name: "handovers-reported-late", alerts: handoverAlerts, sizes: []int{500}, watched: days(10, 16),
+			changes: with(during(period{0, signalStart}, handoverRate(0)), during(workday, handoverRate(0.5))),
+			goals:   []goal{quietIn(anyAlert, period{0, tuesday}), sends(fired, rateHigh, workday)}},
+		{name: "fallbacks-reported-late", alerts: "Fallback|Abandon", sizes: []int{500}, watched: days(10, 16),
+			changes: with(during(period{0, signalStart}, func(w *world) { w.fallbacks = 0 })),
+			goals:   []goal{quietIn(anyAlert, always)}},
+		{name: "flawless-tool-breaks", alerts: toolErrors, sizes: []int{500}, watched: days(15, 16),
+			changes: with(during(workday, func(w *world) { w.toolErrors = 0.1 })),
+			goals:   []goal{sends(fired, toolErrors, lasting(tuesday, 2*hour))}},
+		{name: "credential-expires", alerts: toolErrors, sizes: []int{600}, watched: days(15, 16),
+			changes: with(usualErrors, during(workday, func(w *world) { w.brokenChats = 0.12 })),
+			goals:   []goal{sends(fired, toolErrors, lasting(tuesday, 90)), quietIn(anyAlert, from(tuesday+90))}},
+		{name: "one-angry-user", alerts: "Fallback", sizes: []int{100, 500}, changes: with(angryUser), watched: days(15, 16),
+			goals: []goal{quietIn(anyAlert, always)}},
+	}
+	for _, minutes := range []int{1, 35, 60} {
+		stories = append(stories, story{name: fmt.Sprintf("retry-every-%dm", minutes), alerts: toolErrors, sizes: []int{60, 600},
+			watched: days(15, 18),
+			changes: with(usualErrors, during(lasting(tuesday, 2*day), func(w *world) { w.retryInterval = minutes })),
+			goals:   []goal{quietIn(anyAlert, always)}})
+	}
+	for i := range stories {
+		stories[i].fromEvents = true
 	}
 	return stories
 }
