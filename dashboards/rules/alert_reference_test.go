@@ -41,9 +41,7 @@ type seriesRow struct{ Name, Windows, Subject string }
 func alertReference(t *testing.T) string {
 	t.Helper()
 	cfg := Defaults().withExampleBudget()
-	records, _, err := Rules(cfg)
-	require.NoError(t, err)
-	alerts, err := documentedRules(cfg)
+	records, alerts, err := Rules(cfg)
 	require.NoError(t, err)
 	series, initial := seriesRows(t, records)
 	page, err := template.ParseFiles("testdata/alerts.tmpl")

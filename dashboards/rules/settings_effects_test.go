@@ -182,11 +182,11 @@ overrides: [{bot: "a & b", channel: web, alerts: {BotCSATLow: {below: 2, severit
 }
 
 // The alert reference and thresholds.yml each describe every alert once. The reference also lists
-// its conditions, and thresholds.yml explains each setting.
+// its default conditions, and thresholds.yml explains each setting.
 func TestAlertsAndSettingsAreDocumented(t *testing.T) {
 	files, err := defaultFiles()
 	require.NoError(t, err)
-	alerts, err := documentedRules(Defaults())
+	_, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
 	byKey := map[string][]*Alert{}
 	for _, a := range alerts {

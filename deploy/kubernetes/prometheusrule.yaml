@@ -25,7 +25,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} chats had a handover since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the chat handover rate is higher than usual{{ end }}.'
         # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%.
-        # The threshold does not apply to an incident that the exporter has found, or to a bot below 85% that is new or usually reaches 24%.
+        # The threshold does not apply to an incident that the exporter has found, or to a bot that usually reaches 24% or is new and below 85%.
         - alert: BotHandoverRateHigh
           expr: |-
             (

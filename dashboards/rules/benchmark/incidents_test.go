@@ -96,7 +96,7 @@ func TestIncidentsAreDetectedNearTheStatisticalLimit(t *testing.T) {
 				t.Parallel()
 				m.measure(t, in)
 				earlier := earlierDelays[in.name][i]
-				result := fmt.Sprintf("the delay is %s, with a goal of %s", formatDelay(m.delay), formatDelay(m.goal()))
+				result := fmt.Sprintf("the delay is %s, with a limit of %s and a goal of %s", formatDelay(m.delay), formatDelay(m.limit), formatDelay(m.goal()))
 				t.Logf("%s, and the alert resolved too early in %d of %d runs", result, m.interrupted, seeds)
 				assert.Less(t, m.interrupted, seeds/2, "runs in which the alert resolved too early")
 				checkGoal(t, m.delay <= m.goal(), slices.Contains(knownMisses[in.name], level), result)
@@ -171,18 +171,13 @@ func firstFiring(alerts []promtest.Alert) period {
 	return firing
 }
 
-// formatDelays returns a table with the delay and, in parentheses, the limit. A missed goal is bold.
 func formatDelays(table map[string][]*measurement) string {
 	var text strings.Builder
 	text.WriteString("| Incident | 100 chats a day | 1,000 | 4,000 | 100,000 |\n| --- | ---: | ---: | ---: | ---: |\n")
 	for _, in := range incidents {
 		text.WriteString("| " + in.name)
 		for _, m := range table[in.name] {
-			delay := formatDelay(m.delay)
-			if m.delay > m.goal() {
-				delay = "**" + delay + "**"
-			}
-			fmt.Fprintf(&text, " | %s (%s)", delay, formatDelay(m.limit))
+			text.WriteString(" | " + formatDelay(m.delay))
 		}
 		text.WriteString(" |\n")
 	}
