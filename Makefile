@@ -183,21 +183,21 @@ lint: $(TOOLS)/golangci-lint $(TOOLS)/promtool ## Check formatting, code, rules 
 	$(TOOLS)/promtool check rules deploy/prometheus/rules/*.yml
 
 # These scripts are the client snippets that users copy and the programs that record instrumentations.
-SCRIPTS := $(TOOLS)/scripts
+LINTERS := $(TOOLS)/linters
 .PHONY: lint-scripts
-lint-scripts: $(SCRIPTS)/done ## Lint and type-check the Python, JavaScript and TypeScript files (needs python3 and npm)
-	$(SCRIPTS)/venv/bin/ruff check --config .tools/scripts/ruff.toml $$(git ls-files '*.py')
-	$(SCRIPTS)/venv/bin/ruff format --check --config .tools/scripts/ruff.toml $$(git ls-files '*.py')
-	$(SCRIPTS)/venv/bin/mypy --strict --cache-dir=/dev/null deploy/events/events.py
-	cp .tools/scripts/eslint.config.mjs $(SCRIPTS)/
-	$(SCRIPTS)/node_modules/.bin/eslint --config $(SCRIPTS)/eslint.config.mjs $$(git ls-files '*.ts' '*.js' '*.mjs')
-	$(SCRIPTS)/node_modules/.bin/tsc --noEmit --strict --target es2022 --module nodenext --exactOptionalPropertyTypes \
-	  --typeRoots $(SCRIPTS)/node_modules/@types --types node deploy/events/events.ts
+lint-scripts: $(LINTERS)/done ## Lint and type-check the Python, JavaScript and TypeScript files (needs python3 and npm)
+	$(LINTERS)/venv/bin/ruff check --config .tools/linters/ruff.toml $$(git ls-files '*.py')
+	$(LINTERS)/venv/bin/ruff format --check --config .tools/linters/ruff.toml $$(git ls-files '*.py')
+	$(LINTERS)/venv/bin/mypy --strict --cache-dir=/dev/null deploy/events/events.py
+	cp .tools/linters/eslint.config.mjs $(LINTERS)/
+	$(LINTERS)/node_modules/.bin/eslint --config $(LINTERS)/eslint.config.mjs $$(git ls-files '*.ts' '*.js' '*.mjs')
+	$(LINTERS)/node_modules/.bin/tsc --noEmit --strict --target es2022 --module nodenext --exactOptionalPropertyTypes \
+	  --typeRoots $(LINTERS)/node_modules/@types --types node deploy/events/events.ts
 
-$(SCRIPTS)/done: .tools/scripts/package.json .tools/scripts/requirements.txt
-	rm -rf $(SCRIPTS) && mkdir -p $(SCRIPTS)
-	python3 -m venv $(SCRIPTS)/venv && $(SCRIPTS)/venv/bin/pip install --quiet --disable-pip-version-check -r .tools/scripts/requirements.txt
-	cp .tools/scripts/package.json $(SCRIPTS)/ && npm install --prefix $(SCRIPTS) --ignore-scripts --no-audit --no-fund --no-package-lock --silent
+$(LINTERS)/done: .tools/linters/package.json .tools/linters/requirements.txt
+	rm -rf $(LINTERS) && mkdir -p $(LINTERS)
+	python3 -m venv $(LINTERS)/venv && $(LINTERS)/venv/bin/pip install --quiet --disable-pip-version-check -r .tools/linters/requirements.txt
+	cp .tools/linters/package.json $(LINTERS)/ && npm install --prefix $(LINTERS) --ignore-scripts --no-audit --no-fund --no-package-lock --silent
 	touch $@
 
 .PHONY: vulncheck
@@ -273,14 +273,14 @@ check-kubernetes: export HELM      := $(TOOLS)/helm
 check-kubernetes: export KUSTOMIZE := $(TOOLS)/kustomize
 check-kubernetes: export PATH      := $(TOOLS)/kubernetes/bin:$(PATH)
 check-kubernetes: $(addprefix $(TOOLS)/,kubernetes nats-server helm kustomize) ## Install and change the chart and manifests on a real Kubernetes (needs Podman, containerd and micromamba)
-	@exec deploy/docker/containers deploy/deploytest/cluster $(GO) test $(SHORT_FLAG) -count=1 -timeout 60m -v -run '^TestCluster' ./deploy/deploytest
+	@exec .tools/scripts/containers .tools/scripts/cluster $(GO) test $(SHORT_FLAG) -count=1 -timeout 60m -v -run '^TestCluster' ./deploy/deploytest
 
 .PHONY: check-containers
 check-containers: export PODMAN    := podman
 check-containers: export HELM      := $(TOOLS)/helm
 check-containers: export KUSTOMIZE := $(TOOLS)/kustomize
 check-containers: $(addprefix $(TOOLS)/,nats-server prometheus alertmanager helm kustomize) ## Test the image and compose.yaml, including upgrades and crashes (needs Podman)
-	@exec deploy/docker/containers $(GO) test $(SHORT_FLAG) -count=1 -timeout 60m -run '^TestContainer' ./deploy/deploytest
+	@exec .tools/scripts/containers $(GO) test $(SHORT_FLAG) -count=1 -timeout 60m -run '^TestContainer' ./deploy/deploytest
 
 .PHONY: drill-alerts
 drill-alerts: export ALERT_DRILL  := 1

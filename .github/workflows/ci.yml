@@ -43,7 +43,7 @@ jobs:
             ~/go/pkg/mod
           key: ${{ matrix.stage }}-${{ steps.go.outputs.go-version }}-${{ hashFiles('go.sum', 'Makefile', '.tools/**', '!.tools/bin/**') }}
       # The checkout is newer than the cached tools, so make would build them again.
-      - run: touch -c .tools/bin/* .tools/bin/scripts/done
+      - run: touch -c .tools/bin/* .tools/bin/linters/done
       - if: matrix.stage != 'containers'
         run: bash .ci/run ${{ matrix.stage }}
       - if: matrix.stage == 'containers'

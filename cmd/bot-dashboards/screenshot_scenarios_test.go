@@ -24,7 +24,7 @@ const week = 7 * oneDay
 // minutes past a multiple of 30 minutes, so a chart that omits its last, incomplete step stands out.
 var scenarioEnd = time.Date(2026, 12, 16, 14, 55, 0, 0, time.UTC)
 
-// scenario describes a data set from which deploy/grafana/pictures takes screenshots of the
+// scenario describes a data set from which .tools/scripts/pictures takes screenshots of the
 // dashboards.
 type scenario struct {
 	bots   []scenarioBot

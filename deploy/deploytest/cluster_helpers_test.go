@@ -10,7 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// cluster is the Kubernetes cluster that the script deploy/deploytest/cluster starts for these
+// cluster is the Kubernetes cluster that the script .tools/scripts/cluster starts for these
 // tests. It has the CRDs of the Prometheus Operator and the Grafana Operator. kubectl and Helm find
 // it through the environment.
 type cluster struct{ namespaces int }

@@ -17,7 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// exporterImage is built by the script deploy/docker/containers, like the images of the other
+// exporterImage is built by the script .tools/scripts/containers, like the images of the other
 // services.
 const exporterImage = "bot-exporter:local"
 

@@ -14,7 +14,7 @@ import (
 
 func TestContributingGuideNamesExistingFiles(t *testing.T) {
 	guide := read(t, filepath.Join(root, ".github", "CONTRIBUTING.md"))
-	for _, m := range regexp.MustCompile("`([a-z_/]+/[a-zA-Z_.]+)`").FindAllStringSubmatch(guide, -1) {
+	for _, m := range regexp.MustCompile("`([a-z_/]+/[a-zA-Z_.]+|\\.tools/scripts/[a-z-]+)`").FindAllStringSubmatch(guide, -1) {
 		name := strings.NewReplacer("MODULE", "feedback", "ALERT", "BotSilent", "CONVENTION", "litellm").Replace(m[1])
 		_, err := os.Stat(filepath.Join(root, name))
 		assert.NoError(t, err)

@@ -23,7 +23,7 @@ func releasedDeployDir(t *testing.T, release string) string {
 	return filepath.Join(dir, "deploy")
 }
 
-// releasesWithImages returns the earlier releases whose images deploy/docker/containers has built,
+// releasesWithImages returns the earlier releases whose images .tools/scripts/containers has built,
 // oldest first. The Makefile passes them in UPGRADE_FROM, and takes them from the same list that
 // proctest.Releases reads.
 func releasesWithImages(t *testing.T) []string {
@@ -36,7 +36,7 @@ func releasesWithImages(t *testing.T) []string {
 	return releases
 }
 
-// releaseTag returns the tag that deploy/docker/containers gives to the image of a release.
+// releaseTag returns the tag that .tools/scripts/containers gives to the image of a release.
 func releaseTag(release string) string { return "release-" + release }
 
 // readsCurrentCheckpoints reports whether an earlier release can read this version's checkpoints,

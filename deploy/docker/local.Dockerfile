@@ -1,11 +1,11 @@
 # Substitutes for the images that compose.yaml and Dockerfile normally pull, so that the tests can run without a registry. The
-# "containers" script in this directory builds them from BusyBox and the programs in .tools/bin.
+# script .tools/scripts/containers builds them from BusyBox and the programs in .tools/bin.
 FROM scratch AS busybox
 COPY busybox /bin/busybox
 RUN ["/bin/busybox", "--install", "-s", "/bin"]
 RUN mkdir -m 1777 /tmp
 
-# The "containers" script mounts the Go toolchain and its caches into this image when it builds Dockerfile.
+# The script mounts the Go toolchain and its caches into this image when it builds Dockerfile.
 FROM busybox AS golang
 ENV PATH=/usr/local/go/bin:/bin GOTOOLCHAIN=local GOPROXY=off GOCACHE=/cache GOMODCACHE=/modules
 
