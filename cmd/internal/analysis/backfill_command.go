@@ -43,11 +43,11 @@ func BackfillCommand(app *kingpin.Application) (string, cli.Command) {
 		"fails if the new samples would conflict with existing samples.").Bool()
 	dry := cmd.Flag("dry-run", "Process all events and print the number of samples and bytes that would be written, "+
 		"without saving or sending the samples.").Bool()
-	flags := addInputFlags(cmd, "info", cli.AnalysisCommand{
+	flags := AddFlags(cmd, "info", cli.AnalysisCommand{
 		From: "Start of the period to write. By default, the period starts at the first event, ignoring isolated events that are much " +
 			"older than the rest. " + report.TimeHelp,
 		To: "End of the period to write. Defaults to now for the stream, to the last event for an event file, and to the time at " +
-			"which the last chat closes for a chat log. With --format=blocks, the last 3 hours before now are never written. " + toHelp +
+			"which the last chat closes for a chat log. With --format=blocks, the last 3 hours before now are never written. " + ToHelp +
 			" If the value is the name of a format, this flag is equivalent to --format.",
 		Format: "Type of output. \"openmetrics\", the default, writes OpenMetrics text. \"blocks\" writes TSDB blocks to the data " +
 			"directory of Prometheus, which loads them within a minute. \"remote-write\" sends the samples with the Prometheus remote " +
@@ -65,19 +65,19 @@ func BackfillCommand(app *kingpin.Application) (string, cli.Command) {
 		if err != nil {
 			return 2, err
 		}
-		b.eventInput, errs[0] = flags.newInput(std, "bot-exporter backfill")
-		defer b.close()
-		b.labels, errs[1] = backfill.ParseLabels(b.cfg.Labels(), *labels, b.log.WarnConfig)
+		b.Events, errs[0] = flags.NewEvents(std, "bot-exporter backfill")
+		defer b.Close()
+		b.labels, errs[1] = backfill.ParseLabels(b.Config.Labels(), *labels, b.Log.WarnConfig)
 		if errs[1] != nil {
 			errs[1] = fmt.Errorf("invalid --label: %w", errs[1])
 		}
-		b.timeRange, errs[2] = parseBackfillRange(*step, flags.From, endFlag, end, b.cfg.KPIs.Session.Location)
+		b.timeRange, errs[2] = parseBackfillRange(*step, flags.From, endFlag, end, b.Config.KPIs.Session.Location)
 		if err := errors.Join(errs[:]...); err != nil {
 			return 2, err
 		}
 		b.hasEndFlag = end != ""
 		b.timeRange.OnGap = func(first, next time.Time) {
-			b.log.Warn("skipping a long period without events; to include it, set --from to the time of the first event",
+			b.Log.Warn("skipping a long period without events; to include it, set --from to the time of the first event",
 				"first_event", first.UTC(), "next_event", next.UTC())
 		}
 		switch {
@@ -134,15 +134,19 @@ func parseBackfillRange(step time.Duration, from, endFlag, end string, zone *tim
 	if step < time.Second || step%time.Second != 0 {
 		return r, fmt.Errorf("invalid --step=%s: expected a whole number of seconds, at least 1s", step)
 	}
-	span, err := parseTimeRange(from, endFlag, end, zone)
+	span, err := ParseTimeRange(from, endFlag, end, zone)
 	r.From = span.From
 	r.Until = span.To
 	return r, err
 }
 
+// errNoMatch reports that collectors.Set.Restrict has left nothing to count.
+var errNoMatch = errors.New(`no events match --bot and --channel; to see which bots and channels occur, run "bot-exporter report ` +
+	`--by=bot,channel"`)
+
 // backfiller holds the state of one run of the backfill command.
 type backfiller struct {
-	eventInput
+	*Events
 	timeRange    backfill.Range
 	end          time.Time // end of the history: the time up to which the stream was read, or a file's last event or timeout
 	hasEndFlag   bool      // the user has set the end of the period
@@ -160,45 +164,45 @@ type backfiller struct {
 // added to size.
 func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, size *byteCounter,
 	write func(*backfill.Recording) error) error {
-	set := collectors.New(b.cfg.KPIs)
+	set := collectors.New(b.Config.KPIs)
 	set.Restrict(b.bot, b.channel)
 	recorder, counting := backfill.Record(ctx, set, b.timeRange, align, dir)
 	defer recorder.Close()
-	read, err := b.readEvents(counting, set, readOptions{})
+	read, err := b.Read(counting, set, ReadOptions{})
 	if err != nil {
 		return err
 	}
 	if b.continuesAfterLastEvent() {
-		b.closeLastChats(set)
+		b.CloseLastChats(set)
 	}
-	b.warnAboutLegacySettings(set)
+	b.WarnAboutLegacySettings(set)
 	if bots, _ := set.Bots(); len(bots) == 0 && b.bot+b.channel != "" {
 		return errNoMatch
 	}
-	b.end = read.until
+	b.end = read.Until
 	if b.end.IsZero() {
 		b.end = time.Unix(0, set.Clock())
 	}
-	h, err := recorder.Finish(read.until)
+	h, err := recorder.Finish(read.Until)
 	if err != nil {
 		return err
 	}
-	stop := cli.ShowProgress(b.std.Err, b.log.Logger, "writing samples", h.Progress)
+	stop := cli.ShowProgress(b.Std.Err, b.Log.Logger, "writing samples", h.Progress)
 	err = write(h)
 	stop()
 	if err != nil {
 		return err
 	}
 	if h.Samples == 0 {
-		b.log.Warn("no samples to write: there is no data between --from and --to, or Prometheus already has it",
-			"first_event", read.stored.From.UTC(), "last_event", read.stored.To.UTC())
+		b.Log.Warn("no samples to write: there is no data between --from and --to, or Prometheus already has it",
+			"first_event", read.Stored.From.UTC(), "last_event", read.Stored.To.UTC())
 	}
 	if b.dryRun {
-		_, err = fmt.Fprintf(b.std.Out, "%d samples of %d series at %d steps, %d bytes\n", h.Samples, h.Series, h.Steps, size.Load())
+		_, err = fmt.Fprintf(b.Std.Out, "%d samples of %d series at %d steps, %d bytes\n", h.Samples, h.Series, h.Steps, size.Load())
 		return err
 	}
 	if h.Samples > 0 {
-		b.log.Info("backfill is complete")
+		b.Log.Info("backfill is complete")
 	}
 	return nil
 }
@@ -207,7 +211,7 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 // take a day. Prometheus may have scraped that time already, so an event file continues only if the user asks for it. A chat log
 // always continues, because most of its chats get their outcome only from a timeout.
 func (b *backfiller) continuesAfterLastEvent() bool {
-	return b.isChatLog() || b.hasEndFlag
+	return b.IsChatLog() || b.hasEndFlag
 }
 
 // prepareWrite logs how much will be written, and fails if the disk that holds dir has too little
@@ -221,7 +225,7 @@ func (b *backfiller) prepareWrite(rec *backfill.Recording, bytes int64, dir stri
 	if bytes > 0 {
 		extent = append(extent, "size", megabytes(bytes))
 	}
-	b.log.Info("starting to write samples", extent...)
+	b.Log.Info("starting to write samples", extent...)
 	if dir == "" {
 		return nil
 	}

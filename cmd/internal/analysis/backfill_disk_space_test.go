@@ -12,7 +12,7 @@ import (
 )
 
 func TestBackfillChecksFreeDiskSpace(t *testing.T) {
-	b := backfiller{eventInput: eventInput{log: cli.Logger{Logger: slog.New(slog.DiscardHandler)}}}
+	b := backfiller{Events: &Events{Log: cli.Logger{Logger: slog.New(slog.DiscardHandler)}}}
 	require.NoError(t, b.prepareWrite(&backfill.Recording{}, 1, t.TempDir()))
 	require.ErrorContains(t, b.prepareWrite(&backfill.Recording{}, math.MaxInt64, t.TempDir()), "not enough disk space")
 }

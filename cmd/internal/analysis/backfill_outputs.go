@@ -21,7 +21,7 @@ import (
 )
 
 func (b *backfiller) toRemote(ctx context.Context, url string, client *http.Client, resume string) error {
-	o := backfill.RemoteOptions{URL: url, Client: client, Labels: b.labels, Native: b.native, Log: b.log.Logger}
+	o := backfill.RemoteOptions{URL: url, Client: client, Labels: b.labels, Native: b.native, Log: b.Log.Logger}
 	size := byteCounter{}
 	if b.dryRun {
 		o.Client = &http.Client{Transport: &size}
@@ -34,7 +34,7 @@ func (b *backfiller) toRemote(ctx context.Context, url string, client *http.Clie
 		// the next step needs a zero sample at that timestamp, or increase() would miss the event.
 		if mark.Until.After(b.timeRange.From) {
 			b.timeRange.From = mark.Until
-			b.log.Info("resuming an earlier backfill", "from", mark.Until)
+			b.Log.Info("resuming an earlier backfill", "from", mark.Until)
 		}
 		o.Done = mark.Set
 	}
@@ -62,7 +62,7 @@ func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
 		defer os.RemoveAll(temporary)
 		to = temporary
 	} else if _, err := os.Stat(filepath.Join(dir, "wal")); err != nil {
-		b.log.Warn("output directory does not look like a Prometheus data directory; check that it matches "+
+		b.Log.Warn("output directory does not look like a Prometheus data directory; check that it matches "+
 			"--storage.tsdb.path", "directory", dir)
 	}
 	target, err := backfill.NewBlockWriter(to, b.labels, b.native)
@@ -99,7 +99,7 @@ func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
 		return err
 	}
 	if target.Skipped > 0 {
-		b.log.Info("skipped blocks that already exist", "blocks", target.Skipped)
+		b.Log.Info("skipped blocks that already exist", "blocks", target.Skipped)
 	}
 	if until.IsZero() || b.end.Before(until) {
 		until = b.end
@@ -108,7 +108,7 @@ func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
 		// Suggest the last written timestamp as --from, not the one after it. A series whose first
 		// event falls in the next step needs a zero sample at that timestamp.
 		step := int64(b.timeRange.Step / time.Second)
-		b.log.Warn("skipped the last 3 hours, which Prometheus still keeps in its write-ahead log; to add them, run "+
+		b.Log.Warn("skipped the last 3 hours, which Prometheus still keeps in its write-ahead log; to add them, run "+
 			"backfill again after the time in not_before, with the flags shown",
 			"not_before", until.Add(backfill.HeadWindow).UTC().Format(time.RFC3339),
 			"flags", fmt.Sprintf("--from=%s --until=%s", time.Unix(settled.Unix()/step*step, 0).UTC().Format(time.RFC3339),
@@ -149,7 +149,7 @@ func (b *backfiller) toFile(ctx context.Context, name string) error {
 	if b.dryRun {
 		return write(&size)
 	}
-	return cli.WithOutput(name, b.std.Out, write)
+	return cli.WithOutput(name, b.Std.Out, write)
 }
 
 // warnAboutOverlap asks the user to check that Prometheus has not already scraped the backfilled
@@ -163,7 +163,7 @@ func (b *backfiller) warnAboutOverlap(rec *backfill.Recording) {
 	for _, l := range backfill.TargetLabelsOf(collectors.Events, b.labels) {
 		selector += fmt.Sprintf(",%s=%q", l.Name, l.Value)
 	}
-	b.log.Warn("cannot check for existing samples, and an overlap would inflate totals; if the query shown finds scraped "+
+	b.Log.Warn("cannot check for existing samples, and an overlap would inflate totals; if the query shown finds scraped "+
 		"samples, set --until to a time before the first sample",
 		"query", collectors.Events.Name+"{"+strings.TrimPrefix(selector, ",")+"}")
 }

@@ -21,9 +21,9 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("chats", "Export one row per chat for further analysis.\n\n"+
 		"Reads all events in the NATS stream, or in a file, and writes a table for use in a "+
 		"spreadsheet or notebook. Chats are counted in the same way as in the metrics, so the column totals match the KPIs.")
-	flags := addInputFlags(cmd, "warn", cli.AnalysisCommand{
+	flags := AddFlags(cmd, "warn", cli.AnalysisCommand{
 		From: "Include only chats that started at or after this time. " + report.TimeHelp,
-		To:   "Include only chats that started up to this time. " + toHelp,
+		To:   "Include only chats that started up to this time. " + ToHelp,
 		Format: "Output format. \"csv\" is standard CSV. \"excel\" is a tab-separated variant that Excel opens correctly with any " +
 			"regional settings. \"json\" is an array with one object per chat. The default is csv, whatever the name of the --output file.",
 		KeepsDefault: []string{".json", ".excel"},
@@ -39,32 +39,32 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 		if err != nil {
 			return 2, err
 		}
-		in, err := flags.newInput(std, "bot-exporter chats")
+		in, err := flags.NewEvents(std, "bot-exporter chats")
 		if err != nil {
 			return 2, err
 		}
-		defer in.close()
-		format := flags.Format(in.log.WarnConfig)
-		span, err := parseTimeRange(flags.From, "to", flags.To, in.cfg.KPIs.Session.Location)
+		defer in.Close()
+		format := flags.Format(in.Log.WarnConfig)
+		span, err := ParseTimeRange(flags.From, "to", flags.To, in.Config.KPIs.Session.Location)
 		if err != nil {
 			return 2, err
 		}
-		rows, set := chats.NewRows(in.cfg.KPIs)
+		rows, set := chats.NewRows(in.Config.KPIs)
 		rows.Bot = flags.Bot
 		rows.Channel = flags.Channel
 		rows.Segment = flags.Segment
 		if os.Getenv("GOGC") == "" {
 			debug.SetGCPercent(50) // All rows stay in memory, and the default GOGC would double their footprint.
 		}
-		read, err := in.readEvents(ctx, set, readOptions{})
+		read, err := in.Read(ctx, set, ReadOptions{})
 		if err != nil {
 			return 1, err
 		}
-		if in.isChatLog() {
-			rows.HasResponseTimes = in.file.Log.HasResponseTimes
+		if in.IsChatLog() {
+			rows.HasResponseTimes = in.File.Log.HasResponseTimes
 		}
-		in.closeLastChats(set)
-		in.warnAboutLegacySettings(set)
+		in.CloseLastChats(set)
+		in.WarnAboutLegacySettings(set)
 		rows.Finish()
 		if err := checkFilterMatched(rows.Reader, set); err != nil {
 			return 1, err
@@ -75,7 +75,7 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 			if format == "json" {
 				write = rows.WriteJSON
 			}
-			written, err = write(w, chats.Table{Span: span, Feedback: feedback, Zone: in.cfg.KPIs.Session.Location, Excel: format == "excel"})
+			written, err = write(w, chats.Table{Span: span, Feedback: feedback, Zone: in.Config.KPIs.Session.Location, Excel: format == "excel"})
 			return err
 		})
 		if err == nil && written.Rows == 0 {
@@ -83,7 +83,7 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 			if feedback != nil {
 				wanted = "closed chats with this feedback"
 			}
-			fmt.Fprintf(std.Err, "No %s started in the selected period. The available events are %s.\n", wanted, read.stored)
+			fmt.Fprintf(std.Err, "No %s started in the selected period. The available events are %s.\n", wanted, read.Stored)
 		}
 		if err == nil && written.NotStarted > 0 {
 			fmt.Fprintf(std.Err, "Rows without an initiator, which the KPIs do not count as chats because the user never took part: %d of %d\n",

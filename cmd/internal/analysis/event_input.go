@@ -12,23 +12,24 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// inputFlags select the historical events to read and the settings to count them with.
-type inputFlags struct {
+// Flags select the historical events to read and the settings to count them with.
+type Flags struct {
 	*cli.AnalysisFlags
-	settings  *cli.SettingFlags
+	Settings  *cli.SettingFlags
 	logs      *cli.LogFlags
 	broker    *cli.NATSFlags
 	partition *cli.PartitionFlags
 }
 
-// addInputFlags adds the flags of a command that reads either a file or the stream. The argument
+// AddFlags adds the flags of a command that reads either a file or the stream. The argument
 // level is the default log level.
-func addInputFlags(cmd *kingpin.CmdClause, level string, c cli.AnalysisCommand) *inputFlags {
-	return &inputFlags{
-		AnalysisFlags: cli.AddAnalysisFlags(cmd, c), settings: cli.AddStoredSettingFlags(cmd), logs: cli.AddLogFlags(cmd, level),
+func AddFlags(cmd *kingpin.CmdClause, level string, c cli.AnalysisCommand) *Flags {
+	return &Flags{
+		AnalysisFlags: cli.AddAnalysisFlags(cmd, c), Settings: cli.AddStoredSettingFlags(cmd), logs: cli.AddLogFlags(cmd, level),
 		broker: cli.AddNATSFlags(cmd), partition: cli.AddPartitionFlags(cmd),
 	}
 }
@@ -36,63 +37,65 @@ func addInputFlags(cmd *kingpin.CmdClause, level string, c cli.AnalysisCommand) 
 // defaultBudget is a number of messages that takes a few seconds to read and less than 300 MB to analyze.
 const defaultBudget = 1_000_000
 
-// eventInput describes a file or a stream, and the settings with which its events are counted. Reading does not change it.
-type eventInput struct {
-	std    cli.Stdio
-	cfg    config.Config
-	log    cli.Logger
-	nats   jetstream.Config
-	source jetstream.Options
-	file   *inputfile.File // if nil, the stream is read
-	budget uint64          // size of the largest stream that the why and verdict commands read whole
+// Events describes a file or a stream, and the settings with which its events are counted. Reading does not change it.
+type Events struct {
+	Std    cli.Stdio
+	Config config.Config
+	Log    cli.Logger
+	NATS   jetstream.Config
+	Stream jetstream.Options
+	File   *inputfile.File // if nil, the stream is read
+	Budget uint64          // size of the largest stream that the why and verdict commands read whole
 	// check is the command line that validates the same input. It is empty if the exporter itself reads the stream.
 	check string
 }
 
-// newInput returns the input that the flags select. The name identifies the NATS connection. The
+// NewEvents returns the input that the flags select. The name identifies the NATS connection. The
 // caller must close the input.
-func (f *inputFlags) newInput(std cli.Stdio, name string) (eventInput, error) {
-	in := eventInput{std: std, log: f.logs.NewLogger(std.Err), budget: defaultBudget}
+func (f *Flags) NewEvents(std cli.Stdio, name string) (*Events, error) {
+	in := &Events{Std: std, Log: f.logs.NewLogger(std.Err), Budget: defaultBudget}
 	var errs [4]error
-	in.cfg, errs[0] = f.settings.Config(in.log.WarnConfig)
-	f.settings.WarnIfTZIgnored(in.cfg, in.log.WarnConfig)
-	in.source, errs[1] = f.broker.SourceOptions()
-	in.cfg.Partition, _, errs[2] = f.partition.Apply(&in.source)
-	in.file, errs[3] = inputfile.New(f.AnalysisFlags, in.cfg, std, in.log.Logger)
-	in.nats = f.broker.ConnectionConfig(name, nil) // No logger is needed, because count.Stream reports connection problems.
-	in.check = f.checkCommand(&in)
+	in.Config, errs[0] = f.Settings.Config(in.Log.WarnConfig)
+	f.Settings.WarnIfTZIgnored(in.Config, in.Log.WarnConfig)
+	in.Stream, errs[1] = f.broker.SourceOptions()
+	in.Config.Partition, _, errs[2] = f.partition.Apply(&in.Stream)
+	in.File, errs[3] = inputfile.New(f.AnalysisFlags, in.Config, std, in.Log.Logger)
+	in.NATS = f.broker.ConnectionConfig(name, nil) // No logger is needed, because count.Stream reports connection problems.
+	in.check = f.checkCommand(in)
 	return in, errors.Join(errs[:]...)
 }
 
-func (in *eventInput) close() {
-	if in.file != nil {
-		in.file.Close()
+// Close releases the file, if there is one.
+func (in *Events) Close() {
+	if in.File != nil {
+		in.File.Close()
 	}
 }
 
-func (in *eventInput) isChatLog() bool { return in.file != nil && in.file.Log != nil }
+// IsChatLog reports whether the open file is a chat log.
+func (in *Events) IsChatLog() bool { return in.File != nil && in.File.Log != nil }
 
-// withoutLog returns a copy of the input that logs nothing.
-func (in *eventInput) withoutLog() *eventInput {
+// WithoutLog returns a copy of the input that logs nothing.
+func (in *Events) WithoutLog() *Events {
 	quiet := *in
-	quiet.log.Logger = slog.New(slog.DiscardHandler)
+	quiet.Log.Logger = slog.New(slog.DiscardHandler)
 	return &quiet
 }
 
-// warnAboutLegacySettings warns if an exporter that was upgraded from an older release would count chats differently, because it
+// WarnAboutLegacySettings warns if an exporter that was upgraded from an older release would count chats differently, because it
 // keeps the old settings for messenger channels such as Telegram.
-func (in *eventInput) warnAboutLegacySettings(set *collectors.Set) {
-	if lines := in.cfg.LegacyConfig(set); lines != "" && !in.isChatLog() {
-		in.log.Warn(config.LegacyHint+", or set --storage.path to that exporter's data directory", "configuration", lines)
+func (in *Events) WarnAboutLegacySettings(set *collectors.Set) {
+	if lines := in.Config.LegacyConfig(set); lines != "" && !in.IsChatLog() {
+		in.Log.Warn(config.LegacyHint+", or set --storage.path to that exporter's data directory", "configuration", lines)
 	}
 }
 
-// connect returns the stream and a function that closes the connection to it.
-func (in *eventInput) connect(ctx context.Context) (source *jetstream.Source, disconnect func(), err error) {
-	options := in.source
+// Connect returns the stream and a function that closes the connection to it.
+func (in *Events) Connect(ctx context.Context) (source *jetstream.Source, disconnect func(), err error) {
+	options := in.Stream
 	options.Failed = &jetstream.LastError{}
-	options.Logger = in.log.Logger
-	connection := in.nats
+	options.Logger = in.Log.Logger
+	connection := in.NATS
 	connection.Observer.Failed = options.Failed.Set
 	nc, err := jetstream.Connect(ctx, connection)
 	if err != nil {
@@ -106,13 +109,13 @@ func (in *eventInput) connect(ctx context.Context) (source *jetstream.Source, di
 	return source, nc.Close, nil
 }
 
-// openLargeStream returns the stream if it has more than the given number of messages. The source is nil for a smaller
+// OpenLargeStream returns the stream if it has more than the given number of messages. The source is nil for a smaller
 // stream and for a file. It is also nil if the stream is unavailable, which the read that follows will retry and report.
-func (in *eventInput) openLargeStream(ctx context.Context, messages uint64) (_ *jetstream.Source, _ stream.Extent, disconnect func()) {
-	if in.file != nil {
+func (in *Events) OpenLargeStream(ctx context.Context, messages uint64) (_ *jetstream.Source, _ stream.Extent, disconnect func()) {
+	if in.File != nil {
 		return nil, stream.Extent{}, nil
 	}
-	source, disconnect, err := in.connect(ctx)
+	source, disconnect, err := in.Connect(ctx)
 	if err != nil {
 		return nil, stream.Extent{}, nil
 	}
@@ -122,4 +125,20 @@ func (in *eventInput) openLargeStream(ctx context.Context, messages uint64) (_ *
 		return nil, extent, nil
 	}
 	return source, extent, disconnect
+}
+
+// DescribeChatLog returns what was recognized in the open chat log, or nil if the input is not a chat log.
+func (in *Events) DescribeChatLog() *report.ChatLog {
+	if !in.IsChatLog() {
+		return nil
+	}
+	s := &in.File.Log.Summary
+	log := &report.ChatLog{
+		NoUsers: !s.HasUsers, HasFallbacks: s.HasFallbacks, NoHandovers: !s.HasHandovers,
+		AlwaysAnswered: s.AlwaysAnswered, RowsAreChats: s.RowsAreChats,
+	}
+	for _, c := range s.Columns {
+		log.Columns = append(log.Columns, c.Meaning)
+	}
+	return log
 }

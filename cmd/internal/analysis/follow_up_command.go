@@ -9,57 +9,57 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// followUp builds the commands that an output suggests as the next step. They read the same input
+// FollowUp builds the commands that an output suggests as the next step. They read the same input
 // up to the same time and with the same settings as the running command, so users can paste them into
 // a shell.
-type followUp struct {
-	program string   // shell-quoted
-	flags   []string // shell-quoted
-	segment string   // the value of --segment, which only some commands have
-	check   string   // the command line that shows why events are rejected
+type FollowUp struct {
+	Program string   // shell-quoted
+	Flags   []string // shell-quoted
+	Segment string   // the value of --segment, which only some commands have
+	Check   string   // the command line that shows why events are rejected
 }
 
-// newFollowUp returns the builder for commands that read the input. The commands name credential
+// NewFollowUp returns the builder for commands that read the input. The commands name credential
 // files, but never contain a credential.
-func (f *inputFlags) newFollowUp(in *eventInput, read readResult) followUp {
-	next := followUp{program: cli.SuggestedProgram(), flags: slices.Concat(f.SuggestedFlags(), f.settings.SuggestedFlags(in.cfg))}
-	next.segment = f.Segment
-	next.check = in.checkAllCommand(read.streamSize)
-	if in.file == nil {
-		source, _ := f.broker.SourceOptions() // newInput has reported the error
-		next.flags = append(next.flags, cli.ConnectionFlags(cli.WithAbsolutePaths(in.nats), source)...)
+func (f *Flags) NewFollowUp(in *Events, read ReadResult) FollowUp {
+	next := FollowUp{Program: cli.SuggestedProgram(), Flags: slices.Concat(f.SuggestedFlags(), f.Settings.SuggestedFlags(in.Config))}
+	next.Segment = f.Segment
+	next.Check = in.checkAllCommand(read.StreamSize)
+	if in.File == nil {
+		source, _ := f.broker.SourceOptions() // NewEvents has reported the error
+		next.Flags = append(next.Flags, cli.ConnectionFlags(cli.WithAbsolutePaths(in.NATS), source)...)
 	}
-	next.flags = slices.Concat(next.flags, f.partition.SuggestedFlags(), f.settings.SuggestedStoragePath())
-	if span, err := parseTimeRange("", "to", f.To, in.cfg.KPIs.Session.Location); err == nil && f.To != "" {
-		next.flags = append([]string{timeFlag("to", span.To)}, next.flags...)
+	next.Flags = slices.Concat(next.Flags, f.partition.SuggestedFlags(), f.Settings.SuggestedStoragePath())
+	if span, err := ParseTimeRange("", "to", f.To, in.Config.KPIs.Session.Location); err == nil && f.To != "" {
+		next.Flags = append([]string{TimeFlag("to", span.To)}, next.Flags...)
 	}
 	return next
 }
 
-// command returns the command line with the given arguments, restricted to a bot unless bot is empty.
+// Command returns the command line with the given arguments, restricted to a bot unless bot is empty.
 // The bot's name is omitted if it is not safe to paste.
-func (f followUp) command(bot string, args ...string) string {
-	words := []string{f.program}
+func (f FollowUp) Command(bot string, args ...string) string {
+	words := []string{f.Program}
 	for _, arg := range args {
 		words = append(words, cli.ShellQuote(arg))
 	}
-	if bot != "" && isSafeToPaste(bot) {
+	if bot != "" && IsSafeToPaste(bot) {
 		words = append(words, "--bot="+cli.ShellQuote(bot))
 	}
 	acceptsSegment := args[0] == "why" || args[0] == "verdict"
-	if acceptsSegment && f.segment != "" {
-		words = append(words, "--segment="+cli.ShellQuote(f.segment))
+	if acceptsSegment && f.Segment != "" {
+		words = append(words, "--segment="+cli.ShellQuote(f.Segment))
 	}
-	return strings.Join(append(words, f.flags...), " ")
+	return strings.Join(append(words, f.Flags...), " ")
 }
 
-// isSafeToPaste reports whether a name from untrusted events may be part of a command. The name must be
+// IsSafeToPaste reports whether a name from untrusted events may be part of a command. The name must be
 // printable, and must have no quote or backslash, because shells disagree on how to escape them.
-func isSafeToPaste(name string) bool {
+func IsSafeToPaste(name string) bool {
 	return name == strings.Map(metric.Printable, name) && !strings.ContainsAny(name, `'\‘’‚‛`)
 }
 
-// timeFlag returns an argument such as --from=2026-03-09T08:00:00Z.
-func timeFlag(name string, t time.Time) string {
+// TimeFlag returns an argument such as --from=2026-03-09T08:00:00Z.
+func TimeFlag(name string, t time.Time) string {
 	return "--" + name + "=" + t.UTC().Format(time.RFC3339)
 }

@@ -41,17 +41,17 @@ func TestFollowUpCommandKeepsTheInputAndTheSettings(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			app := kingpin.New("bot-exporter", "")
-			flags := addInputFlags(app.Command("why", ""), "error", cli.AnalysisCommand{Formats: []string{"text"}})
+			flags := AddFlags(app.Command("why", ""), "error", cli.AnalysisCommand{Formats: []string{"text"}})
 			_, err := app.Parse(append([]string{"why"}, c.args...))
 			require.NoError(t, err)
-			in, err := flags.newInput(cli.Stdio{Err: io.Discard}, "test")
+			in, err := flags.NewEvents(cli.Stdio{Err: io.Discard}, "test")
 			require.NoError(t, err)
-			require.EqualValues(t, 1_000_000, in.budget, "the documented default of --max-events")
+			require.EqualValues(t, 1_000_000, in.Budget, "the documented default of --max-events")
 			want := cli.SuggestedProgram() + " verdict --bot=shop" + strings.ReplaceAll(c.want, "DIR", dir)
-			next := flags.newFollowUp(&in, readResult{})
-			require.Equal(t, want, next.command("shop", "verdict"))
-			require.NotContains(t, next.check, "partition", "the check command has no such flags")
-			require.Equal(t, in.file == nil, slices.Contains(strings.Fields(next.check), "--nats"), next.check)
+			next := flags.NewFollowUp(in, ReadResult{})
+			require.Equal(t, want, next.Command("shop", "verdict"))
+			require.NotContains(t, next.Check, "partition", "the check command has no such flags")
+			require.Equal(t, in.File == nil, slices.Contains(strings.Fields(next.Check), "--nats"), next.Check)
 		})
 	}
 }
@@ -65,6 +65,6 @@ func TestFollowUpCommandQuotesOrOmitsUnusualBotNames(t *testing.T) {
 		`a\`:         "",
 		"two\nlines": "",
 	} {
-		require.Equal(t, "bot-exporter why 'Containment rate'"+want, followUp{program: "bot-exporter"}.command(bot, "why", "Containment rate"))
+		require.Equal(t, "bot-exporter why 'Containment rate'"+want, FollowUp{Program: "bot-exporter"}.Command(bot, "why", "Containment rate"))
 	}
 }

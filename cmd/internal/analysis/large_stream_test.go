@@ -53,17 +53,24 @@ func storeSimulated(t *testing.T, cfg simulate.Config, changes ...func(time.Time
 	}
 }
 
-// inputWithBudget returns the input that the flags select, for which a stream is large above the given size.
-func inputWithBudget(t *testing.T, budget uint64, args ...string) *eventInput {
+// newInput returns the input that the flags select.
+func newInput(t *testing.T, args ...string) *Events {
 	t.Helper()
 	app := kingpin.New("test", "")
-	flags := addInputFlags(app.Command("read", ""), "warn", cli.AnalysisCommand{})
+	flags := AddFlags(app.Command("read", ""), "warn", cli.AnalysisCommand{})
 	_, err := app.Parse(append([]string{"read"}, args...))
 	require.NoError(t, err)
-	p, err := flags.newInput(cli.Stdio{Err: io.Discard}, "test")
+	in, err := flags.NewEvents(cli.Stdio{Err: io.Discard}, "test")
 	require.NoError(t, err)
-	p.budget = budget
-	return &p
+	return in
+}
+
+// inputWithBudget is like newInput, but a stream is large above the given size.
+func inputWithBudget(t *testing.T, budget uint64, args ...string) *Events {
+	t.Helper()
+	in := newInput(t, args...)
+	in.Budget = budget
+	return in
 }
 
 func runWhy(t *testing.T, args ...string) (string, error) {

@@ -20,26 +20,26 @@ import (
 // ErrNoValidEvents indicates that all events that were read from the stream were rejected.
 var ErrNoValidEvents = errors.New("no valid events")
 
-// readOptions limit one read of the stream. The zero value reads all of it, and a file is always read whole.
-type readOptions struct {
+// ReadOptions limit one read of the stream. The zero value reads all of it, and a file is always read whole.
+type ReadOptions struct {
 	count.StreamOptions               // if Progress is nil, the progress is shown on standard error
-	extent              stream.Extent // the whole stream; required if Ranges is set
+	Extent              stream.Extent // the whole stream; required if Ranges is set
 }
 
-// readResult describes the events of one read.
-type readResult struct {
-	// stored is the time from the first to the last message of the whole input, even if only parts of it were read.
-	stored     timetext.TimeRange
-	until      time.Time // up to when the stream was read; zero for a file
-	expired    bool      // the stream has lost its oldest messages
-	streamSize uint64    // number of messages in the stream; 0 for a file
-	warnings   []string
+// ReadResult describes the events of one read.
+type ReadResult struct {
+	// Stored is the time from the first to the last message of the whole input, even if only parts of it were read.
+	Stored     timetext.TimeRange
+	Until      time.Time // up to when the stream was read; zero for a file
+	Expired    bool      // the stream has lost its oldest messages
+	StreamSize uint64    // number of messages in the stream; 0 for a file
+	Warnings   []string
 }
 
-// readEvents applies the events of the file or the stream to the collector set, and warns if any
+// Read applies the events of the file or the stream to the collector set, and warns if any
 // were rejected. It fails if all events were rejected, or if a file has no event with a time.
-func (in *eventInput) readEvents(ctx context.Context, set *collectors.Set, o readOptions) (read readResult, err error) {
-	if in.file != nil {
+func (in *Events) Read(ctx context.Context, set *collectors.Set, o ReadOptions) (read ReadResult, err error) {
+	if in.File != nil {
 		read, err = in.readFile(ctx, set)
 	} else {
 		read, err = in.readStream(ctx, set, o)
@@ -47,63 +47,63 @@ func (in *eventInput) readEvents(ctx context.Context, set *collectors.Set, o rea
 	if err != nil {
 		return read, err
 	}
-	read.stored = storedRange(set, o, in.cfg.KPIs.Session.Location)
+	read.Stored = storedRange(set, o, in.Config.KPIs.Session.Location)
 	if rejected := sumCounter(set, collectors.EventsRejected); rejected > 0 {
 		const text = "rejected events are missing from the results"
-		in.log.Warn(text+"; to see why they were rejected, run this command", "command", in.checkAllCommand(read.streamSize), "events", rejected)
-		warning := fmt.Sprintf("%s (%s); %s", text, cli.Plural(int(rejected), "event"), in.rejectionHint(read.streamSize))
-		read.warnings = append(read.warnings, warning)
+		in.Log.Warn(text+"; to see why they were rejected, run this command", "command", in.checkAllCommand(read.StreamSize), "events", rejected)
+		warning := fmt.Sprintf("%s (%s); %s", text, cli.Plural(int(rejected), "event"), in.rejectionHint(read.StreamSize))
+		read.Warnings = append(read.Warnings, warning)
 	}
 	return read, nil
 }
 
-func (in *eventInput) readFile(ctx context.Context, set *collectors.Set) (readResult, error) {
-	counted, err := in.file.Apply(ctx, count.NewTimeouts(in.cfg.KPIs, set), count.TimeOrder)
+func (in *Events) readFile(ctx context.Context, set *collectors.Set) (ReadResult, error) {
+	counted, err := in.File.Apply(ctx, count.NewTimeouts(in.Config.KPIs, set), count.TimeOrder)
 	for _, text := range counted.Warnings {
-		in.log.Warn("event file has problems with times or order", "details", text)
+		in.Log.Warn("event file has problems with times or order", "details", text)
 	}
 	if err == nil {
-		err = checkHasEvents(in.file, counted, set)
+		err = CheckHasEvents(in.File, counted, set)
 	}
 	if err == nil && set.Clock() == 0 {
-		err = fmt.Errorf(`no event in %s has a time; set the "time" attribute on every event`, inputfile.DisplayName(in.file.Name))
+		err = fmt.Errorf(`no event in %s has a time; set the "time" attribute on every event`, inputfile.DisplayName(in.File.Name))
 	}
-	return readResult{warnings: counted.Warnings}, err
+	return ReadResult{Warnings: counted.Warnings}, err
 }
 
-func (in *eventInput) readStream(ctx context.Context, set *collectors.Set, o readOptions) (readResult, error) {
+func (in *Events) readStream(ctx context.Context, set *collectors.Set, o ReadOptions) (ReadResult, error) {
 	var done, all atomic.Uint64
 	if o.Progress == nil {
-		stop := cli.ShowProgress(in.std.Err, in.log.Logger, "processing events", func() (uint64, uint64) { return done.Load(), all.Load() })
+		stop := cli.ShowProgress(in.Std.Err, in.Log.Logger, "processing events", func() (uint64, uint64) { return done.Load(), all.Load() })
 		defer stop()
 		o.Progress = func(n, total uint64) {
 			done.Store(n)
 			all.Store(total)
 		}
 	}
-	source, disconnect, err := in.connect(ctx)
+	source, disconnect, err := in.Connect(ctx)
 	if err != nil {
-		return readResult{}, err
+		return ReadResult{}, err
 	}
 	defer disconnect()
-	counted, err := count.Stream(ctx, in.cfg, set, source, in.log.Logger, o.StreamOptions)
-	read := readResult{until: counted.Opened, expired: counted.Expired, streamSize: max(all.Load(), o.extent.Messages)}
+	counted, err := count.Stream(ctx, in.Config, set, source, in.Log.Logger, o.StreamOptions)
+	read := ReadResult{Until: counted.Opened, Expired: counted.Expired, StreamSize: max(all.Load(), o.Extent.Messages)}
 	if err == nil && allRejected(set) {
-		err = fmt.Errorf("stream %s has %w; %s", in.source.Stream, ErrNoValidEvents, in.rejectionHint(read.streamSize))
+		err = fmt.Errorf("stream %s has %w; %s", in.Stream.Stream, ErrNoValidEvents, in.rejectionHint(read.StreamSize))
 	}
 	return read, err
 }
 
-// closeLastChats closes the chats of a file that have timed out since its last event. A stream needs
+// CloseLastChats closes the chats of a file that have timed out since its last event. A stream needs
 // no such step, because it contains ticks.
-func (in *eventInput) closeLastChats(set *collectors.Set) {
-	if in.file != nil {
-		count.NewTimeouts(in.cfg.KPIs, set).CloseUntil(time.Now())
+func (in *Events) CloseLastChats(set *collectors.Set) {
+	if in.File != nil {
+		count.NewTimeouts(in.Config.KPIs, set).CloseUntil(time.Now())
 	}
 }
 
-// storedRange returns readResult.stored for a set that has just been filled with the given options.
-func storedRange(set *collectors.Set, o readOptions, zone *time.Location) timetext.TimeRange {
+// storedRange returns ReadResult.Stored for a set that has just been filled with the given options.
+func storedRange(set *collectors.Set, o ReadOptions, zone *time.Location) timetext.TimeRange {
 	var from time.Time
 	for _, f := range set.Families() {
 		if f.Def() == collectors.Events {
@@ -112,9 +112,9 @@ func storedRange(set *collectors.Set, o readOptions, zone *time.Location) timete
 	}
 	to := time.Unix(0, set.Clock())
 	if n := len(o.Ranges); n > 0 {
-		from = o.extent.From
+		from = o.Extent.From
 		if !o.Ranges[n-1].To.IsZero() {
-			to = o.extent.To
+			to = o.Extent.To
 		}
 	}
 	return timetext.TimeRange{From: from.In(zone), To: to.In(zone)}
@@ -136,12 +136,8 @@ func allRejected(set *collectors.Set) bool {
 	return sumCounter(set, collectors.Events) == 0 && sumCounter(set, collectors.EventsRejected) > 0
 }
 
-// errNoMatch reports that collectors.Set.Restrict has left nothing to count.
-var errNoMatch = errors.New(`no events match --bot and --channel; to see which bots and channels occur, run "bot-exporter report ` +
-	`--by=bot,channel"`)
-
-// checkHasEvents returns an error if a file has no events or if all of them were rejected.
-func checkHasEvents(file *inputfile.File, read count.Result, set *collectors.Set) error {
+// CheckHasEvents returns an error if a file has no events or if all of them were rejected.
+func CheckHasEvents(file *inputfile.File, read count.Result, set *collectors.Set) error {
 	switch {
 	case read.Messages == 0:
 		return fmt.Errorf("%s contains no events", inputfile.DisplayName(file.Name))

@@ -32,10 +32,10 @@ func TestVerdictReadsOnlyTheReleaseAndItsBaseline(t *testing.T) {
 		"canary elsewhere":      {verdictOptions{old: "/v1", new: "/v2", channel: "sms"}, false, "02 10:48-end"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			part, found, err := inputWithBudget(t, 723, url).locateRelease(t.Context(), c.options)
+			part, found, err := locateRelease(t.Context(), inputWithBudget(t, 723, url), c.options)
 			require.NoError(t, err)
 			require.Equal(t, c.found, found)
-			require.EqualValues(t, 724, part.extent.Messages)
+			require.EqualValues(t, 724, part.Extent.Messages)
 			var got []string
 			for _, r := range part.Ranges[max(0, len(part.Ranges)-2):] {
 				to := "end"
@@ -47,14 +47,14 @@ func TestVerdictReadsOnlyTheReleaseAndItsBaseline(t *testing.T) {
 			require.Equal(t, c.want, strings.Join(got, " "))
 		})
 	}
-	part, _, err := inputWithBudget(t, 724, url).locateRelease(t.Context(), verdictOptions{})
+	part, _, err := locateRelease(t.Context(), inputWithBudget(t, 724, url), verdictOptions{})
 	require.NoError(t, err)
 	require.Empty(t, part.Ranges, "a stream that fits the budget is read whole")
 
-	_, read, err := inputWithBudget(t, 100, url).judgeRelease(t.Context(), verdictOptions{from: december(3, 11, 0)})
+	_, read, err := judgeRelease(t.Context(), inputWithBudget(t, 100, url), verdictOptions{from: december(3, 11, 0)})
 	require.NoError(t, err)
-	require.Empty(t, read.warnings, "the invalid event is outside the compared hours")
-	require.EqualValues(t, 724, read.streamSize)
+	require.Empty(t, read.Warnings, "the invalid event is outside the compared hours")
+	require.EqualValues(t, 724, read.StreamSize)
 }
 
 func TestNewReleaseIsRecognizedByItsVersion(t *testing.T) {
@@ -71,27 +71,20 @@ func TestSampleIsExtendedForARareBot(t *testing.T) {
 	for scope, isPartial := range map[whyScope]bool{
 		{}: true, {bot: "shop"}: true, {bot: "rare", maxEvents: 300}: true, {bot: "rare"}: false, {channel: "app"}: false, {segment: "acme"}: false,
 	} {
-		read, err := in.readCases(t.Context(), question, scope)
+		read, err := readCases(t.Context(), in, question, scope)
 		require.NoError(t, err)
 		require.Equal(t, isPartial, read.coverage.partial, "%+v", scope)
 	}
-	_, _, err = in.judgeRelease(t.Context(), verdictOptions{bot: "rare", from: december(3, 10, 0)})
+	_, _, err = judgeRelease(t.Context(), in, verdictOptions{bot: "rare", from: december(3, 10, 0)})
 	require.NotErrorIs(t, err, errNoChatsMatch, "verdict must find the bot outside the compared hours")
 }
 
-func TestSuggestedCheckReachesTheOldestMessage(t *testing.T) {
-	in := eventInput{check: "check"}
-	for size, want := range map[uint64]string{500: "check", 501: "check --last=10000", 5000: "check --last=10000", 5001: "check --last=100000"} {
-		require.Equal(t, want, in.checkAllCommand(size))
-	}
-}
-
 func TestStreamSourceDescribesItsLastRead(t *testing.T) {
-	in := inputWithBudget(t, defaultBudget, "--nats.url="+serveEvents(t, releaseEvents()).URL())
+	in := newInput(t, "--nats.url="+serveEvents(t, releaseEvents()).URL())
 	var total uint64
 	options := count.StreamOptions{Progress: func(_, all uint64) { total = all }}
-	source := StreamSource(in.cfg, in.nats, in.source, options)
-	nc, err := jetstream.Connect(t.Context(), in.nats)
+	source := StreamSource(in.Config, in.NATS, in.Stream, options)
+	nc, err := jetstream.Connect(t.Context(), in.NATS)
 	require.NoError(t, err)
 	defer nc.Close()
 	for expired := range 2 {

@@ -12,19 +12,19 @@ import (
 const checkedByDefault = 1000
 
 // checkCommand returns the command line that validates the input with the same settings.
-func (f *inputFlags) checkCommand(in *eventInput) string {
-	words := slices.Concat([]string{cli.SuggestedProgram(), "check"}, f.SuggestedFlags(), f.settings.SuggestedFlags(in.cfg))
-	if in.file == nil {
+func (f *Flags) checkCommand(in *Events) string {
+	words := slices.Concat([]string{cli.SuggestedProgram(), "check"}, f.SuggestedFlags(), f.Settings.SuggestedFlags(in.Config))
+	if in.File == nil {
 		// The check command has no --partition, so it gets the partition's own stream and subjects.
 		words = append(words, "--nats")
-		words = append(words, cli.ConnectionFlags(cli.WithAbsolutePaths(in.nats), in.source)...)
+		words = append(words, cli.ConnectionFlags(cli.WithAbsolutePaths(in.NATS), in.Stream)...)
 	}
 	return strings.Join(words, " ")
 }
 
 // checkAllCommand returns in.check with a --last that reaches the oldest message, even after the
 // stream has doubled in size.
-func (in *eventInput) checkAllCommand(streamSize uint64) string {
+func (in *Events) checkAllCommand(streamSize uint64) string {
 	last := uint64(checkedByDefault)
 	for last < 2*streamSize {
 		last *= 10
@@ -36,7 +36,7 @@ func (in *eventInput) checkAllCommand(streamSize uint64) string {
 }
 
 // rejectionHint tells the user how to find out why events were rejected.
-func (in *eventInput) rejectionHint(streamSize uint64) string {
+func (in *Events) rejectionHint(streamSize uint64) string {
 	if in.check == "" {
 		return "to see why, open the exporter's status page"
 	}

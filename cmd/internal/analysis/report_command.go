@@ -31,10 +31,10 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 		". The list can contain only one of day, week and month.").PlaceHolder("LIST").String()
 	chatValue := cmd.Flag("chat-value", "Amount of money that you save when a chat needs no human agent, such as '4 EUR'. "+
 		"If this flag is set, the report shows the total savings after subtracting LLM costs.").PlaceHolder("AMOUNT").String()
-	flags := addInputFlags(cmd, "warn", cli.AnalysisCommand{
+	flags := AddFlags(cmd, "warn", cli.AnalysisCommand{
 		From: "Start of the period. By default, the report covers last week, from Monday to Sunday, or the whole of a chat log. " +
 			report.TimeHelp,
-		To: "End of the period. Defaults to now. Requires --from, except for a chat log. " + toHelp,
+		To: "End of the period. Defaults to now. Requires --from, except for a chat log. " + ToHelp,
 		Format: "Output format: table, csv, json or html. The HTML report is a single file with charts that you can email or print. By " +
 			"default, the format follows the file extension of --output, or is table if the extension is .zst or is not a known format.",
 		Formats:      []string{"table", "csv", "json", "html"},
@@ -42,22 +42,22 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 		Envars:       []string{"events", "from", "to", "format", "output"},
 	})
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
-		in, err := flags.newInput(std, "bot-exporter report")
+		in, err := flags.NewEvents(std, "bot-exporter report")
 		if err != nil {
 			return 2, err
 		}
-		defer in.close()
+		defer in.Close()
 		var source report.Source
 		if prometheus.URL != "" {
 			source, err = prometheus.Source()
 			if err != nil {
 				return 2, err
 			}
-			if in.file != nil {
+			if in.File != nil {
 				return 2, errors.New("cannot use both a file and --prometheus.url; choose one data source")
 			}
 		}
-		session := &in.cfg.KPIs.Session
+		session := &in.Config.KPIs.Session
 		o := report.Options{Windows: session.Windows, RecontactWindow: session.RecontactWindow, Bot: flags.Bot, Channel: flags.Channel}
 		o.Value, err = report.ParseValue(*chatValue)
 		if err != nil {
@@ -67,26 +67,26 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 		if err != nil {
 			return 2, err
 		}
-		if _, err := parseTimeRange(flags.From, "to", flags.To, in.cfg.KPIs.Session.Location); err != nil {
+		if _, err := ParseTimeRange(flags.From, "to", flags.To, in.Config.KPIs.Session.Location); err != nil {
 			return 2, err // fail before a long file is read
 		}
-		if in.file != nil {
-			if err := in.file.Open(ctx); err != nil {
+		if in.File != nil {
+			if err := in.File.Open(ctx); err != nil {
 				return 1, err
 			}
 		}
-		o.Period, err = in.reportPeriod(flags.From, flags.To)
+		o.Period, err = reportPeriod(in, flags.From, flags.To)
 		if err != nil {
 			return 2, err
 		}
 		if o.Period.From.Year() < 1970 {
-			in.log.WarnConfig(fmt.Sprintf("--from=%s is before 1970; check the year", flags.From))
+			in.Log.WarnConfig(fmt.Sprintf("--from=%s is before 1970; check the year", flags.From))
 		}
-		format := flags.Format(in.log.WarnConfig)
+		format := flags.Format(in.Log.WarnConfig)
 		// CSV and JSON have the breakdowns, as the downloads of /report do, but not again for each day.
 		o.Detailed = format != "table" && !slices.ContainsFunc(o.By, report.IsStep)
 		o.RowsOnly = format != "table" && format != "html"
-		events := in.reportSource(readOptions{})
+		events := reportSource(in, ReadOptions{})
 		makeReport := func(o report.Options) (*report.Report, error) {
 			if format == "html" {
 				o = o.Charted()
@@ -94,19 +94,19 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 			if source != nil {
 				return report.Make(ctx, source, o)
 			}
-			o.Partition = in.cfg.Partition
-			if stored := in.historySource(ctx, flags.settings.StoragePath(), &o); stored != nil {
+			o.Partition = in.Config.Partition
+			if stored := historySource(ctx, in, flags.Settings.StoragePath(), &o); stored != nil {
 				return report.Make(ctx, stored, o)
 			}
 			r, err := report.Make(ctx, events, o)
-			if err != nil && in.file == nil && !errors.Is(err, report.ErrTooLarge) {
-				err = fmt.Errorf("%w (the report reads the NATS stream; %s)", err, otherSources(flags.settings.StoragePath()))
+			if err != nil && in.File == nil && !errors.Is(err, report.ErrTooLarge) {
+				err = fmt.Errorf("%w (the report reads the NATS stream; %s)", err, otherSources(flags.Settings.StoragePath()))
 			}
 			return r, err
 		}
 		return 0, cli.WithOutput(flags.Output, std.Out, func(w io.Writer) error {
 			r, err := makeReport(o)
-			if period, isNew := periodOfNewInstallation(err); isNew && flags.From == "" && in.file == nil {
+			if period, isNew := periodOfNewInstallation(err); isNew && flags.From == "" && in.File == nil {
 				fmt.Fprintln(std.Err, "bot-exporter: last week has no data, so the report covers the days since", period.From.Format(time.DateOnly))
 				o.Period = period
 				r, err = makeReport(o)
@@ -114,14 +114,14 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 			if err != nil {
 				return err
 			}
-			flags.suggestCommands(r, &in)
+			suggestCommands(r, flags, in)
 			if format == "csv" || format == "json" {
 				printReportNotes(std.Err, r, events)
 			}
 			err = map[string]func(io.Writer) error{"table": r.Table, "csv": r.CSV, "json": r.JSON, "html": r.HTML}[format](w)
 			warnings := len(r.Warnings)
 			scrollsOffScreen := format == "table" && flags.Output == "-"
-			if err == nil && warnings > 0 && in.isChatLog() && scrollsOffScreen {
+			if err == nil && warnings > 0 && in.IsChatLog() && scrollsOffScreen {
 				std.Warn("The report may be wrong. See the " + cli.Plural(warnings, "warning") + " at its top.")
 			}
 			return err
@@ -161,13 +161,13 @@ func periodOfNewInstallation(err error) (report.Period, bool) {
 
 // reportPeriod returns the period that --from and --to select. For a chat log, they default to the
 // days of its first and its last message.
-func (in *eventInput) reportPeriod(from, to string) (report.Period, error) {
-	zone := in.cfg.KPIs.Session.Location
-	if !in.isChatLog() {
+func reportPeriod(in *Events, from, to string) (report.Period, error) {
+	zone := in.Config.KPIs.Session.Location
+	if !in.IsChatLog() {
 		return report.ParsePeriod(from, to, time.Now(), zone)
 	}
-	first := in.file.Log.Summary.First.In(zone)
-	last := in.file.Log.Summary.Last.In(zone)
+	first := in.File.Log.Summary.First.In(zone)
+	last := in.File.Log.Summary.Last.In(zone)
 	if from == "" && to == "" {
 		return report.PeriodOf(first, last, zone), nil
 	}
@@ -178,32 +178,32 @@ func (in *eventInput) reportPeriod(from, to string) (report.Period, error) {
 }
 
 // reportSource returns the events as a source for a report. A file must be open.
-func (in *eventInput) reportSource(o readOptions) *report.Events {
+func reportSource(in *Events, o ReadOptions) *report.Events {
 	reader := in
-	var last readResult
+	var last ReadResult
 	source := &report.Events{
-		Config: in.cfg.KPIs,
+		Config: in.Config.KPIs,
 		Run: func(ctx context.Context, set *collectors.Set) (time.Time, error) {
-			read, err := reader.readEvents(ctx, set, o)
+			read, err := reader.Read(ctx, set, o)
 			if err == nil {
-				reader.warnAboutLegacySettings(set)
+				reader.WarnAboutLegacySettings(set)
 			}
 			last = read
-			reader = in.withoutLog() // The report may read the events again, which must not repeat the warnings.
-			return read.until, err
+			reader = in.WithoutLog() // The report may read the events again, which must not repeat the warnings.
+			return read.Until, err
 		},
-		Notes: func() (about, warnings []string) { return nil, last.warnings },
+		Notes: func() (about, warnings []string) { return nil, last.Warnings },
 	}
-	if in.file == nil {
-		source.Expired = func() bool { return last.expired }
+	if in.File == nil {
+		source.Expired = func() bool { return last.Expired }
 		return source
 	}
 	source.FromFile = true
-	source.SinglePass = !in.file.Repeatable()
-	source.Finish = in.closeLastChats
-	if in.file.Log != nil {
-		s := &in.file.Log.Summary
-		source.ChatLog = in.describeChatLog()
+	source.SinglePass = !in.File.Repeatable()
+	source.Finish = in.CloseLastChats
+	if in.File.Log != nil {
+		s := &in.File.Log.Summary
+		source.ChatLog = in.DescribeChatLog()
 		source.Notes = func() (about, warnings []string) { return s.Lines(), s.Warnings }
 	}
 	return source

@@ -19,11 +19,11 @@ import (
 
 func TestReportSourceDescribesTheFile(t *testing.T) {
 	enterExampleDir(t)
-	read := func(name string) (*eventInput, *report.Events) {
-		in := inputWithBudget(t, defaultBudget, name)
-		t.Cleanup(in.close)
-		require.NoError(t, in.file.Open(t.Context()))
-		source := in.reportSource(readOptions{})
+	read := func(name string) (*Events, *report.Events) {
+		in := newInput(t, name)
+		t.Cleanup(in.Close)
+		require.NoError(t, in.File.Open(t.Context()))
+		source := reportSource(in, ReadOptions{})
 		_, err := source.Run(t.Context(), collectors.New(source.Config))
 		require.NoError(t, err)
 		require.True(t, source.FromFile)
@@ -36,11 +36,11 @@ func TestReportSourceDescribesTheFile(t *testing.T) {
 
 	in, source := read("pairs.csv")
 	about, warnings := source.Notes()
-	require.Equal(t, in.file.Log.Summary.Lines(), about)
-	require.Equal(t, in.file.Log.Summary.Warnings, warnings)
+	require.Equal(t, in.File.Log.Summary.Lines(), about)
+	require.Equal(t, in.File.Log.Summary.Warnings, warnings)
 	require.Equal(t, &report.ChatLog{NoUsers: true, NoHandovers: true, AlwaysAnswered: true, RowsAreChats: true, Columns: []string{"time", "question", "answer"}}, source.ChatLog)
 
-	require.True(t, inputWithBudget(t, defaultBudget, "-").reportSource(readOptions{}).SinglePass)
+	require.True(t, reportSource(newInput(t, "-"), ReadOptions{}).SinglePass)
 }
 
 func TestHTMLReportSuggestsWhyUnlessItReadsAPipe(t *testing.T) {

@@ -19,39 +19,39 @@ import (
 
 // historySource returns the history of the exporter with the given data directory, if the report should read it instead of
 // the stream. Otherwise, it returns nil. If the report covers that exporter's stream, historySource sets o.Partition.
-func (in *eventInput) historySource(ctx context.Context, storagePath string, o *report.Options) *report.HistorySource {
+func historySource(ctx context.Context, in *Events, storagePath string, o *report.Options) *report.HistorySource {
 	const skipped = "reading the stream instead of the exporter's history"
-	if storagePath == "" || in.file != nil {
+	if storagePath == "" || in.File != nil {
 		return nil
 	}
 	dir := cli.CheckpointDir(storagePath)
 	stored, err := storage.LoadHistory(dir)
 	if err != nil {
-		in.log.Info(skipped, "reason", err)
+		in.Log.Info(skipped, "reason", err)
 		return nil
 	}
 	cp := stored.Checkpoint
-	extent, streamErr := StreamExtent(ctx, in.nats, in.source)
-	if reason := in.otherStream(cp, extent, streamErr == nil); reason != "" {
-		in.log.Warn(skipped, "reason", reason)
+	extent, streamErr := StreamExtent(ctx, in.NATS, in.Stream)
+	if reason := otherStream(in, cp, extent, streamErr == nil); reason != "" {
+		in.Log.Warn(skipped, "reason", reason)
 		return nil
 	}
 	o.Partition = config.PartitionOf(cp.Fingerprint)
 
-	recorded := in.cfg.WithFingerprint(cp.Fingerprint)
-	overridesZone := recorded.KPIs.Session.Location.String() != in.cfg.KPIs.Session.Location.String()
-	recorded.KPIs.Session.Location = in.cfg.KPIs.Session.Location // the history can be read in any time zone
-	if changes := in.cfg.ChangesFrom(recorded); changes != "" {
-		in.log.Warn(skipped, "reason", "the settings differ from the exporter's settings", "changes", changes)
+	recorded := in.Config.WithFingerprint(cp.Fingerprint)
+	overridesZone := recorded.KPIs.Session.Location.String() != in.Config.KPIs.Session.Location.String()
+	recorded.KPIs.Session.Location = in.Config.KPIs.Session.Location // the history can be read in any time zone
+	if changes := in.Config.ChangesFrom(recorded); changes != "" {
+		in.Log.Warn(skipped, "reason", "the settings differ from the exporter's settings", "changes", changes)
 		return nil
 	}
 
-	source := &report.HistorySource{Files: stored.Files, Settings: in.cfg.KPIs.Session, MissedUntil: stored.MissedUntil}
+	source := &report.HistorySource{Files: stored.Files, Settings: in.Config.KPIs.Session, MissedUntil: stored.MissedUntil}
 	source.OnDamage = func(l history.Label, err error) {
-		in.log.Warn("failed to read report history", "path", storage.HistoryPath(dir, l), "err", err)
+		in.Log.Warn("failed to read report history", "path", storage.HistoryPath(dir, l), "err", err)
 	}
 	if overridesZone && source.IsInStream(o.Period.From, extent) {
-		in.log.Warn(skipped, "reason", "the history was recorded in another time zone")
+		in.Log.Warn(skipped, "reason", "the history was recorded in another time zone")
 		return nil
 	}
 	var quietUntil time.Time
@@ -61,26 +61,26 @@ func (in *eventInput) historySource(ctx context.Context, storagePath string, o *
 		source.Warnings = []string{"The stream has been replaced, so the newest events may be missing. See the exporter's status page."}
 	case !source.Reaches(o.Period.To):
 		// If all events of the period follow the checkpoint, a replay is better than a report without any.
-		quietUntil = in.quietUntil(ctx, cp.Position, source.Reaches(o.Period.From))
+		quietUntil = endOfPause(ctx, in, cp.Position, source.Reaches(o.Period.From))
 	}
 	if !quietUntil.IsZero() {
 		if err := storage.ExtendHistory(stored, dir, quietUntil); err != nil {
-			in.log.Warn("failed to read the exporter's state; its history ends with the last event", "err", err)
+			in.Log.Warn("failed to read the exporter's state; its history ends with the last event", "err", err)
 		}
 		source.Files = stored.Files
 	}
 	if source.NeedsReplay(o.Period, func() (stream.Extent, error) { return extent, streamErr }) {
-		in.log.Info(skipped, "reason", "the stream is more precise or more complete for this period")
+		in.Log.Info(skipped, "reason", "the stream is more precise or more complete for this period")
 		return nil
 	}
 	return source
 }
 
-// quietUntil returns the end of the pause that follows a checkpoint's last message, which a report must not take for missing
+// endOfPause returns the end of the pause that follows a checkpoint's last message, which a report must not take for missing
 // data. It returns the zero time if there is no such pause, or if the pause is over and mayBeOver is false.
-func (in *eventInput) quietUntil(ctx context.Context, at stream.Position, mayBeOver bool) time.Time {
+func endOfPause(ctx context.Context, in *Events, at stream.Position, mayBeOver bool) time.Time {
 	const minPause = time.Minute // a shorter pause is not worth loading the exporter's state
-	source, disconnect, err := in.withoutLog().connect(ctx)
+	source, disconnect, err := in.WithoutLog().Connect(ctx)
 	if err != nil {
 		return time.Time{}
 	}
@@ -101,15 +101,15 @@ func (in *eventInput) quietUntil(ctx context.Context, at stream.Position, mayBeO
 }
 
 // otherStream says why the flags select another stream than the stream of a checkpoint, or returns "".
-func (in *eventInput) otherStream(cp *engine.Checkpoint, extent stream.Extent, available bool) string {
-	isDefault := cli.ConnectionFlags(jetstream.Config{URLs: []string{cli.DefaultServer}}, in.source) == nil
-	sameSubjects := slices.Equal(slices.Sorted(slices.Values(cp.Subjects)), slices.Sorted(slices.Values(in.source.Subjects)))
+func otherStream(in *Events, cp *engine.Checkpoint, extent stream.Extent, available bool) string {
+	isDefault := cli.ConnectionFlags(jetstream.Config{URLs: []string{cli.DefaultServer}}, in.Stream) == nil
+	sameSubjects := slices.Equal(slices.Sorted(slices.Values(cp.Subjects)), slices.Sorted(slices.Values(in.Stream.Subjects)))
 	// A stream that replaced the exporter's stream was created after the last counted message.
 	existedBesideIt := !extent.Created.Equal(cp.Created) && extent.Created.UnixNano() < cp.Time
 	switch {
 	case isDefault && !available: // The user has named only the data directory.
 		return ""
-	case cp.Stream != in.source.Stream || !sameSubjects:
+	case cp.Stream != in.Stream.Stream || !sameSubjects:
 		return fmt.Sprintf("the exporter has --nats.stream=%s and --nats.subjects=%s", cp.Stream, strings.Join(cp.Subjects, ","))
 	case available && existedBesideIt:
 		return "the exporter counts another stream with the same name; check --nats.url"

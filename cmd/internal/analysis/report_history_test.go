@@ -49,9 +49,9 @@ func storageAfterUpgrade(t *testing.T, cfg config.Config, position stream.Positi
 func TestHistoryIsReadIfTheStreamIsUnavailable(t *testing.T) {
 	// The server lacks this stream, so the stream is as unavailable as if the exporter's embedded server had stopped.
 	flags := []string{"--nats.url=" + serveEvents(t, "").URL(), "--nats.stream=GONE"}
-	in := inputWithBudget(t, defaultBudget, flags...)
-	in.cfg.Partition = partition.Partition{Index: 1, Count: 2}
-	dir := storageAfterUpgrade(t, in.cfg, stream.Position{Stream: "GONE", Subjects: in.source.Subjects})
+	in := newInput(t, flags...)
+	in.Config.Partition = partition.Partition{Index: 1, Count: 2}
+	dir := storageAfterUpgrade(t, in.Config, stream.Position{Stream: "GONE", Subjects: in.Stream.Subjects})
 
 	csv := runLine(t, "report --format=csv --from=2026-06-08 --to=2026-07-02 --storage.path="+dir+" "+strings.Join(flags, " "))
 
@@ -63,36 +63,36 @@ func TestHistoryIsReadIfTheStreamIsUnavailable(t *testing.T) {
 
 func TestHistoryOfAQuietStreamReachesUpToNow(t *testing.T) {
 	url := "--nats.url=" + serveEvents(t, turnLines(time.Date(2026, 6, 30, 0, 0, 0, 0, time.UTC), "/v1 shop web a", "", "")).URL()
-	in := inputWithBudget(t, defaultBudget, url)
-	extent, err := StreamExtent(t.Context(), in.nats, in.source)
+	in := newInput(t, url)
+	extent, err := StreamExtent(t.Context(), in.NATS, in.Stream)
 	require.NoError(t, err)
-	position := stream.Position{Stream: in.source.Stream, Subjects: in.source.Subjects, Created: extent.Created}
+	position := stream.Position{Stream: in.Stream.Stream, Subjects: in.Stream.Subjects, Created: extent.Created}
 	for unread := range uint64(2) {
 		position.Seq = extent.Last - unread
-		csv := runLine(t, "report --format=csv --from=2026-06-28 --to=2026-07-04 "+url+" --storage.path="+storageAfterUpgrade(t, in.cfg, position))
+		csv := runLine(t, "report --format=csv --from=2026-06-28 --to=2026-07-04 "+url+" --storage.path="+storageAfterUpgrade(t, in.Config, position))
 		require.Regexp(t, `,Custom events,count,3(\.0)?,`, csv)
 		require.Equal(t, unread > 0, strings.Contains(csv, "Time with missing data"), "%d unread messages", unread)
 	}
 }
 
 func TestDataDirectoryIsEnoughForAnyStream(t *testing.T) {
-	in := inputWithBudget(t, defaultBudget)
+	in := newInput(t)
 	cp := &engine.Checkpoint{Position: stream.Position{Stream: "CHATS", Subjects: []string{"chats.>"}}}
-	require.Empty(t, in.otherStream(cp, stream.Extent{}, false))
-	require.Equal(t, "the exporter has --nats.stream=CHATS and --nats.subjects=chats.>", in.otherStream(cp, stream.Extent{}, true))
+	require.Empty(t, otherStream(in, cp, stream.Extent{}, false))
+	require.Equal(t, "the exporter has --nats.stream=CHATS and --nats.subjects=chats.>", otherStream(in, cp, stream.Extent{}, true))
 }
 
 func TestHistoryIsReadOnlyIfItMatchesTheStreamAndTheSettings(t *testing.T) {
 	url := "--nats.url=" + serveEvents(t, turnLines(time.Date(2026, 6, 22, 0, 0, 0, 0, time.UTC), "/v1 shop web a", "", "")).URL()
-	in := inputWithBudget(t, defaultBudget, url)
-	extent, err := StreamExtent(t.Context(), in.nats, in.source)
+	in := newInput(t, url)
+	extent, err := StreamExtent(t.Context(), in.NATS, in.Stream)
 	require.NoError(t, err)
-	position := stream.Position{Stream: in.source.Stream, Subjects: in.source.Subjects, Created: extent.Created}
-	dir := storageAfterUpgrade(t, in.cfg, position)
+	position := stream.Position{Stream: in.Stream.Stream, Subjects: in.Stream.Subjects, Created: extent.Created}
+	dir := storageAfterUpgrade(t, in.Config, position)
 	position.Created = scriptStart
-	ofEarlierStream := storageAfterUpgrade(t, in.cfg, position)
+	ofEarlierStream := storageAfterUpgrade(t, in.Config, position)
 	position.Time = extent.Created.UnixNano() + 1
-	ofOtherServer := storageAfterUpgrade(t, in.cfg, position)
+	ofOtherServer := storageAfterUpgrade(t, in.Config, position)
 	settings := testutil.TempFile(t, "settings.yml", "limits: {bots: 7}")
 	for name, c := range map[string]struct {
 		dir, flag, from, to string
@@ -115,11 +115,11 @@ func TestHistoryIsReadOnlyIfItMatchesTheStreamAndTheSettings(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			period, err := report.ParsePeriod(c.from, c.to, time.Date(2026, 8, 1, 0, 0, 0, 0, time.UTC), time.UTC)
 			require.NoError(t, err)
-			in := inputWithBudget(t, defaultBudget, strings.Fields(url+" "+c.flag)...)
-			source := in.historySource(t.Context(), c.dir, &report.Options{Period: period})
+			in := newInput(t, strings.Fields(url+" "+c.flag)...)
+			source := historySource(t.Context(), in, c.dir, &report.Options{Period: period})
 			require.Equal(t, c.want, source != nil)
 			if c.want {
-				require.Equal(t, in.cfg.KPIs.Session, source.Settings)
+				require.Equal(t, in.Config.KPIs.Session, source.Settings)
 				require.Equal(t, c.dir == ofEarlierStream, source.Warnings != nil, "the warning about a replaced stream")
 			}
 		})
@@ -131,11 +131,11 @@ func TestHistoryIsReadOnlyIfItMatchesTheStreamAndTheSettings(t *testing.T) {
 func TestPauseBeforeTheUnreadMessagesIsNotMissingData(t *testing.T) {
 	resumed := time.Date(2026, 7, 3, 9, 0, 0, 0, time.UTC)
 	url := "--nats.url=" + serveEvents(t, turnLines(resumed, "/v1 shop web a", "", "")).URL()
-	in := inputWithBudget(t, defaultBudget, url)
-	extent, err := StreamExtent(t.Context(), in.nats, in.source)
+	in := newInput(t, url)
+	extent, err := StreamExtent(t.Context(), in.NATS, in.Stream)
 	require.NoError(t, err)
-	position := stream.Position{Stream: in.source.Stream, Subjects: in.source.Subjects, Created: extent.Created}
-	command := "report --format=csv " + url + " --storage.path=" + storageAfterUpgrade(t, in.cfg, position)
+	position := stream.Position{Stream: in.Stream.Stream, Subjects: in.Stream.Subjects, Created: extent.Created}
+	command := "report --format=csv " + url + " --storage.path=" + storageAfterUpgrade(t, in.Config, position)
 
 	require.NotContains(t, runLine(t, command+" --from=2026-06-26 --to=2026-07-02"), "Warning")
 	require.Contains(t, runLine(t, command+" --from=2026-07-03 --to=2026-07-03"), "Chats,Chats,count,1,")

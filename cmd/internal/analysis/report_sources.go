@@ -54,14 +54,14 @@ func (f *PrometheusFlags) CheckSelector() error {
 // StreamSource returns the source that the report command uses for a stream, for use in another command.
 // The source opens its own connection and consumer each time it is read, and it logs nothing.
 func StreamSource(cfg config.Config, nats jetstream.Config, source jetstream.Options, o count.StreamOptions) *report.Events {
-	in := &eventInput{cfg: cfg, nats: nats, source: source}
-	return in.withoutLog().reportSource(readOptions{StreamOptions: o})
+	in := &Events{Config: cfg, NATS: nats, Stream: source}
+	return reportSource(in.WithoutLog(), ReadOptions{StreamOptions: o})
 }
 
 // StreamExtent describes a stream without reading its messages.
 func StreamExtent(ctx context.Context, nats jetstream.Config, options jetstream.Options) (stream.Extent, error) {
-	in := &eventInput{nats: nats, source: options}
-	source, disconnect, err := in.withoutLog().connect(ctx)
+	in := &Events{NATS: nats, Stream: options}
+	source, disconnect, err := in.WithoutLog().Connect(ctx)
 	if err != nil {
 		return stream.Extent{}, err
 	}

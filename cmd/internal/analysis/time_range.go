@@ -4,23 +4,17 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
-// toHelp is the part of the help for --to that all commands share.
-const toHelp = "The formats are the same as for --from. A day or a month is included as a whole."
+// ToHelp is the part of the help for --to that all commands share.
+const ToHelp = "The formats are the same as for --from. A day or a month is included as a whole."
 
-// SelectedTimeRange returns the time range that --from and --to select. A flag that is not set yields a zero time.
-func SelectedTimeRange(flags *cli.AnalysisFlags, zone *time.Location) (timetext.TimeRange, error) {
-	return parseTimeRange(flags.From, "to", flags.To, zone)
-}
-
-// parseTimeRange parses the flag values for the start and the end of a time range. The start flag
+// ParseTimeRange parses the flag values for the start and the end of a time range. The start flag
 // is --from. The end flag differs between commands, so endFlag gives its name for error messages.
 // An empty value yields a zero time.
-func parseTimeRange(from, endFlag, to string, zone *time.Location) (timetext.TimeRange, error) {
+func ParseTimeRange(from, endFlag, to string, zone *time.Location) (timetext.TimeRange, error) {
 	var first, last timetext.TimeRange
 	var err error
 	if from != "" {

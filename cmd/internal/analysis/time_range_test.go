@@ -24,7 +24,7 @@ func TestParseTimeRangeIncludesTheLastDayOrMonth(t *testing.T) {
 		{"2026-04", "2026-03"}:                           "--end=2026-03 must not be before --from=2026-04",
 	} {
 		t.Run(times[0]+" to "+times[1], func(t *testing.T) {
-			span, err := parseTimeRange(times[0], "end", times[1], rome)
+			span, err := ParseTimeRange(times[0], "end", times[1], rome)
 			if err != nil {
 				require.EqualError(t, err, want)
 				return

@@ -30,22 +30,22 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 		"attribute of its events. Requires --old.").PlaceHolder("RELEASE").StringVar(&o.new)
 	tolerances := addToleranceFlags(cmd)
 	gate := addGateFlags(cmd)
-	flags := addInputFlags(cmd, "warn", cli.AnalysisCommand{
+	flags := AddFlags(cmd, "warn", cli.AnalysisCommand{
 		From: "Time of the release. Defaults to the time of the latest custom event named \"release\". If --new is set, defaults to " +
 			"the start of the first chat of the new release. " + report.TimeHelp,
-		To:      "Include only releases and chats up to this time. Defaults to now. " + toHelp,
+		To:      "Include only releases and chats up to this time. Defaults to now. " + ToHelp,
 		Format:  "Output format: text or json. By default, the format follows the file extension of --output.",
 		Formats: []string{"text", "json"},
 		Segment: true,
 		Envars:  []string{"events", "bot", "channel", "format"},
 	})
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
-		in, err := flags.newInput(std, "bot-exporter verdict")
+		in, err := flags.NewEvents(std, "bot-exporter verdict")
 		if err != nil {
 			return 2, err
 		}
-		defer in.close()
-		zone := in.cfg.KPIs.Session.Location
+		defer in.Close()
+		zone := in.Config.KPIs.Session.Location
 		if *since != "" && flags.From != "" && !cli.Inherited("BOT_EXPORTER_SINCE", *since) {
 			return 2, errors.New("--since and --from both set the time of the release; use only one of them")
 		}
@@ -55,7 +55,7 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 			}
 			flags.From = *since
 		}
-		span, err := parseTimeRange(flags.From, "to", flags.To, zone)
+		span, err := ParseTimeRange(flags.From, "to", flags.To, zone)
 		if err != nil {
 			return 2, err
 		}
@@ -65,7 +65,7 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 		o.bot = flags.Bot
 		o.channel = flags.Channel
 		o.segment = flags.Segment
-		format := flags.Format(in.log.WarnConfig)
+		format := flags.Format(in.Log.WarnConfig)
 		namesTwoReleases := o.old != "" && o.new != "" && o.old != o.new
 		if o.old+o.new != "" && !namesTwoReleases {
 			return 2, errors.New("--old and --new must be used together and must have different values")
@@ -74,7 +74,7 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, fmt.Errorf("invalid --wait-timeout=%s: expected a positive duration, such as 4h", gate.timeout)
 		}
 		gate.progress = std.Err
-		result, read, err := gate.decide(ctx, &in, o)
+		result, read, err := gate.decide(ctx, in, o)
 		if err != nil {
 			return 1, err
 		}
@@ -83,7 +83,7 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 				printParagraph(std.Err, adjustmentNotes(result))
 				return json.NewEncoder(w).Encode(result)
 			}
-			return printVerdict(w, result, flags.Bot, flags.newFollowUp(&in, read))
+			return printVerdict(w, result, flags.Bot, flags.NewFollowUp(in, read))
 		})
 	}
 }

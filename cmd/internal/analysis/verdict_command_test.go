@@ -15,7 +15,7 @@ func verdictText(t *testing.T, r verdict.Result, bot string) string {
 	t.Helper()
 	var out strings.Builder
 	r.Since = time.Date(2026, 3, 9, 8, 0, 0, 0, time.UTC)
-	require.NoError(t, printVerdict(&out, &r, bot, followUp{program: "bot-exporter"}))
+	require.NoError(t, printVerdict(&out, &r, bot, FollowUp{Program: "bot-exporter"}))
 	return out.String()
 }
 

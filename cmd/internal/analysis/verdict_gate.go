@@ -57,22 +57,22 @@ func addGateFlags(cmd *kingpin.CmdClause) *gate {
 type judgeFunc func(context.Context) (*verdict.Result, error)
 
 // decide returns the final result for the release that o selects, and describes the last read.
-func (g *gate) decide(ctx context.Context, in *eventInput, o verdictOptions) (*verdict.Result, readResult, error) {
+func (g *gate) decide(ctx context.Context, in *Events, o verdictOptions) (*verdict.Result, ReadResult, error) {
 	if g.tooFew != tooFewWait {
-		return in.judgeRelease(ctx, o)
+		return judgeRelease(ctx, in, o)
 	}
-	if in.file != nil {
+	if in.File != nil {
 		fmt.Fprintln(g.progress, "Checking only once, because --too-few=wait needs the NATS stream, and the input is a file.")
-		return in.judgeRelease(ctx, o)
+		return judgeRelease(ctx, in, o)
 	}
 	deadline := g.now().Add(g.timeout)
 	// Once the chats of the period have finished, further events cannot change the result.
 	if finished := o.to.Add(verdict.QuietTime + time.Minute); !o.to.IsZero() && finished.Before(deadline) {
 		deadline = finished
 	}
-	var last readResult
+	var last ReadResult
 	result, err := g.wait(ctx, deadline, func(ctx context.Context) (*verdict.Result, error) {
-		result, read, err := in.judgeRelease(ctx, o)
+		result, read, err := judgeRelease(ctx, in, o)
 		last = read
 		return result, err
 	})

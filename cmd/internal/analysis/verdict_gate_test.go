@@ -172,7 +172,7 @@ func TestWaitFollowsARealStreamThroughAnOutage(t *testing.T) {
 
 	app := kingpin.New("bot-exporter", "")
 	cmd := app.Command("verdict", "")
-	g, flags := addGateFlags(cmd), addInputFlags(cmd, "error", cli.AnalysisCommand{Formats: []string{"text"}})
+	g, flags := addGateFlags(cmd), AddFlags(cmd, "error", cli.AnalysisCommand{Formats: []string{"text"}})
 	_, err := app.Parse([]string{"verdict", "--too-few=wait", "--nats.url=" + url})
 	require.NoError(t, err)
 	var progress strings.Builder
@@ -183,9 +183,9 @@ func TestWaitFollowsARealStreamThroughAnOutage(t *testing.T) {
 		pauses = pauses[1:]
 		return time.After(0)
 	}
-	p, err := flags.newInput(cli.Stdio{Err: io.Discard}, "test")
+	p, err := flags.NewEvents(cli.Stdio{Err: io.Discard}, "test")
 	require.NoError(t, err)
-	r, _, err := g.decide(t.Context(), &p, verdictOptions{old: "/v1", new: "/v2", bot: "shop"})
+	r, _, err := g.decide(t.Context(), p, verdictOptions{old: "/v1", new: "/v2", bot: "shop"})
 	require.NoError(t, err, progress.String())
 	require.Equal(t, exitWorse, g.exitCode(r))
 	require.Equal(t, 510, r.New)

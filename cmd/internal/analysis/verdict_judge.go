@@ -54,22 +54,22 @@ func (p *percentage) Set(text string) error {
 const maxPercentage = 1_000_000
 
 // readAndJudge is judgeRelease for the events that part selects.
-func (in *eventInput) readAndJudge(ctx context.Context, o verdictOptions, part readOptions) (*verdict.Result, readResult, error) {
-	collector, set := verdict.NewCollector(in.cfg.KPIs, o.old, o.new)
+func readAndJudge(ctx context.Context, in *Events, o verdictOptions, part ReadOptions) (*verdict.Result, ReadResult, error) {
+	collector, set := verdict.NewCollector(in.Config.KPIs, o.old, o.new)
 	set.FactsOnly()
 	collector.Bot = o.bot
 	collector.Channel = o.channel
 	collector.Segment = o.segment
-	read, err := in.readEvents(ctx, set, part)
+	read, err := in.Read(ctx, set, part)
 	if err != nil {
 		return nil, read, err
 	}
 	// An export can end in the middle of chats, which then look abandoned. The baseline has no such chats, so they stay open and
 	// are left out, unless the whole file is too short for that.
-	stored := read.stored
+	stored := read.Stored
 	end := time.Unix(0, set.Clock()).Add(-verdict.QuietTime)
-	if in.file != nil && stored.Length() <= 2*verdict.QuietTime {
-		in.closeLastChats(set)
+	if in.File != nil && stored.Length() <= 2*verdict.QuietTime {
+		in.CloseLastChats(set)
 		if quietSince := time.Now().Add(-verdict.QuietTime); quietSince.Before(stored.To) {
 			end = quietSince
 		} else {
@@ -89,7 +89,7 @@ func (in *eventInput) readAndJudge(ctx context.Context, o verdictOptions, part r
 		return nil, read, err
 	}
 	if r.Since.After(stored.To) {
-		fmt.Fprintf(in.std.Err, "There are no events after the release. The available events are %s.\n", stored)
+		fmt.Fprintf(in.Std.Err, "There are no events after the release. The available events are %s.\n", stored)
 	}
-	return r, read, in.hideDictatedKPIs(r)
+	return r, read, hideDictatedKPIs(in, r)
 }

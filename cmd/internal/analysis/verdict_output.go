@@ -20,10 +20,10 @@ import (
 
 // printVerdict prints the comparison for human readers, followed by the verdict and the next step.
 // The argument bot is the value of --bot.
-func printVerdict(out io.Writer, r *verdict.Result, bot string, next followUp) error {
+func printVerdict(out io.Writer, r *verdict.Result, bot string, next FollowUp) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	if next.segment != "" {
-		fmt.Fprintf(w, "Only the chats of the segment \"%s\" were compared.\n", printable(next.segment))
+	if next.Segment != "" {
+		fmt.Fprintf(w, "Only the chats of the segment \"%s\" were compared.\n", printable(next.Segment))
 	}
 	fmt.Fprintf(w, "Compared %s since %s with %s %s.\n\n", cli.Plural(r.New, "chat"), r.Since.UTC().Format(time.RFC3339),
 		cli.Plural(r.Old, "chat"), describeBaseline(r.BaselineDays))
@@ -227,7 +227,7 @@ func printNotes(w io.Writer, r *verdict.Result) {
 }
 
 // printWorse prints the verdict for a release that is worse, and a command that looks for the cause.
-func printWorse(w io.Writer, r *verdict.Result, bot string, next followUp) {
+func printWorse(w io.Writer, r *verdict.Result, bot string, next FollowUp) {
 	changes := r.KPIs
 	if i := slices.IndexFunc(r.Bots, func(b verdict.BotResult) bool { return b.Verdict == verdict.Worse }); i >= 0 {
 		changes = r.Bots[i].KPIs
@@ -241,12 +241,12 @@ func printWorse(w io.Writer, r *verdict.Result, bot string, next followUp) {
 	if i := slices.IndexFunc(changes, isWorse); len(r.Rejections) == 0 {
 		printWhyCommand(w, r, bot, changes[i].Name, next)
 	} else {
-		fmt.Fprintln(w, "To see why events are rejected, run:", next.check)
+		fmt.Fprintln(w, "To see why events are rejected, run:", next.Check)
 	}
 }
 
 // printDoubt prints the verdict for a release that is in doubt, and a command that looks for the cause of the first doubt.
-func printDoubt(w io.Writer, r *verdict.Result, bot string, next followUp) {
+func printDoubt(w io.Writer, r *verdict.Result, bot string, next FollowUp) {
 	if r.MoreChatsMayHelp {
 		fmt.Fprintf(w, "Verdict: the release is in doubt. Investigate the doubts above, or try again after %s.\n",
 			cli.Plural(r.ChatsNeeded, "more chat"))
@@ -263,8 +263,8 @@ func printDoubt(w io.Writer, r *verdict.Result, bot string, next followUp) {
 	}
 }
 
-func printWhyCommand(w io.Writer, r *verdict.Result, bot, question string, next followUp) {
-	if isSafeToPaste(question) { // the name can contain an evaluator or a currency
-		fmt.Fprintln(w, "To look for the cause, run:", next.command(bot, "why", question, timeFlag("from", r.Since)))
+func printWhyCommand(w io.Writer, r *verdict.Result, bot, question string, next FollowUp) {
+	if IsSafeToPaste(question) { // the name can contain an evaluator or a currency
+		fmt.Fprintln(w, "To look for the cause, run:", next.Command(bot, "why", question, TimeFlag("from", r.Since)))
 	}
 }

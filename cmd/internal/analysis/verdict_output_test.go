@@ -37,7 +37,7 @@ func TestVerdictPrintsEveryPartOfAResult(t *testing.T) {
 	var out strings.Builder
 	show := func(title string) {
 		fmt.Fprintf(&out, "== %s\n", title)
-		require.NoError(t, printVerdict(&out, &r, "selected", followUp{program: "bot-exporter", segment: "acme", check: "bot-exporter check"}))
+		require.NoError(t, printVerdict(&out, &r, "selected", FollowUp{Program: "bot-exporter", Segment: "acme", Check: "bot-exporter check"}))
 	}
 	show("several bots")
 	r.Bots = r.Bots[:1]
@@ -58,13 +58,13 @@ func TestVerdictPrintsEveryPartOfAResult(t *testing.T) {
 
 func TestDictatedKPIIsHiddenUnlessItIsWorse(t *testing.T) {
 	enterExampleDir(t)
-	in := inputWithBudget(t, defaultBudget, "pairs.csv")
-	defer in.close()
-	require.NoError(t, in.file.Open(t.Context()))
+	in := newInput(t, "pairs.csv")
+	defer in.Close()
+	require.NoError(t, in.File.Open(t.Context()))
 	worse := verdict.Change{KPI: collectors.KPI{Name: chats.SingleMessageRate.Name}, Assessment: verdict.Worse}
 	shared := verdict.Comparison{KPIs: []verdict.Change{{KPI: collectors.KPI{Name: "Containment rate"}}, worse}}
 	r := verdict.Result{Comparison: shared, Bots: []verdict.BotResult{{Comparison: shared}}}
-	require.NoError(t, in.hideDictatedKPIs(&r))
+	require.NoError(t, hideDictatedKPIs(in, &r))
 	want := verdict.Comparison{KPIs: []verdict.Change{worse}, NotMeasured: []string{"Containment rate"}}
 	require.Equal(t, want, r.Comparison)
 	require.Equal(t, want, r.Bots[0].Comparison)
@@ -73,13 +73,13 @@ func TestDictatedKPIIsHiddenUnlessItIsWorse(t *testing.T) {
 func TestContainmentWithoutHandoversOrFallbacksIsComparedOnlyIfItChanged(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("log.csv", []byte("chat,role,time\nc,user,1740823200\nc,bot,1740823201\n"), 0o600))
-	in := inputWithBudget(t, defaultBudget, "log.csv")
-	defer in.close()
-	require.NoError(t, in.file.Open(t.Context()))
+	in := newInput(t, "log.csv")
+	defer in.Close()
+	require.NoError(t, in.File.Open(t.Context()))
 	for assessment, want := range map[string][]string{verdict.Worse: nil, verdict.Better: nil, verdict.NotSignificant: {"Containment rate"}} {
 		var r verdict.Result
 		r.KPIs = []verdict.Change{{KPI: collectors.Containment, Assessment: assessment}}
-		require.NoError(t, in.hideDictatedKPIs(&r))
+		require.NoError(t, hideDictatedKPIs(in, &r))
 		require.Equal(t, want, r.NotMeasured, assessment)
 	}
 }
@@ -106,7 +106,7 @@ There is nothing to compare yet (no chats match --segment). Checking again in 1m
 }
 
 func TestGateWaitsOnlyUntilTheChatsOfThePeriodHaveFinished(t *testing.T) {
-	in := inputWithBudget(t, defaultBudget, "--nats.url="+serveEvents(t, exampleFiles()["short.ndjson"]).URL())
+	in := newInput(t, "--nats.url="+serveEvents(t, exampleFiles()["short.ndjson"]).URL())
 	for to, deadline := range map[time.Time]time.Time{{}: december(3, 9, 2), december(3, 8, 50): december(3, 9, 1), december(4, 0, 0): december(3, 9, 2)} {
 		now := december(3, 9, 0)
 		g := gate{tooFew: tooFewWait, timeout: 2 * time.Minute, progress: io.Discard, now: func() time.Time { return now }}
@@ -117,7 +117,7 @@ func TestGateWaitsOnlyUntilTheChatsOfThePeriodHaveFinished(t *testing.T) {
 		_, read, err := g.decide(t.Context(), in, verdictOptions{bot: "other", to: to})
 		require.ErrorIs(t, err, errNoChatsMatch)
 		require.Equal(t, deadline, now)
-		require.EqualValues(t, 24, read.streamSize)
+		require.EqualValues(t, 24, read.StreamSize)
 	}
 }
 
@@ -136,7 +136,7 @@ func TestEachToleranceHasItsOwnFlag(t *testing.T) {
 func TestVerdictDoesNotAskForMoreChatsIfTheReleasesShareNoUsers(t *testing.T) {
 	r := &verdict.Result{Comparison: verdict.Comparison{Verdict: verdict.TooFewChats, ChatsNeeded: 600, NoCommonUsers: true}}
 	var out strings.Builder
-	require.NoError(t, printVerdict(&out, r, "", followUp{}))
+	require.NoError(t, printVerdict(&out, r, "", FollowUp{}))
 	require.Contains(t, out.String(), "hardly any group of users in common")
 	require.Contains(t, out.String(), "accept this result with --too-few=pass")
 	require.NotContains(t, out.String(), "more chats")

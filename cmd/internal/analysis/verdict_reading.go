@@ -26,25 +26,25 @@ const (
 
 // judgeRelease reads the events and compares a release with its baseline. It can be called
 // repeatedly. If the release has no chats at all, the error wraps verdict.ErrNoChats.
-func (in *eventInput) judgeRelease(ctx context.Context, o verdictOptions) (*verdict.Result, readResult, error) {
-	part, found, err := in.locateRelease(ctx, o)
+func judgeRelease(ctx context.Context, in *Events, o verdictOptions) (*verdict.Result, ReadResult, error) {
+	part, found, err := locateRelease(ctx, in, o)
 	if err != nil {
-		return nil, readResult{}, err
+		return nil, ReadResult{}, err
 	}
-	r, read, err := in.readAndJudge(ctx, o, part)
+	r, read, err := readAndJudge(ctx, in, o, part)
 	// A bot with little traffic may have all of its earlier chats outside the ranges, so that it seems
 	// to have no history. An error is therefore confirmed with the whole stream.
 	if err != nil && found && !errors.Is(err, verdict.ErrNoChats) && ctx.Err() == nil {
-		return in.readAndJudge(ctx, o, readOptions{extent: part.extent})
+		return readAndJudge(ctx, in, o, ReadOptions{Extent: part.Extent})
 	}
 	return r, read, err
 }
 
 // locateRelease returns options that restrict the read of a large stream to the time since the release and its
 // baseline. It reports whether the stream is large and the time of the release is known.
-func (in *eventInput) locateRelease(ctx context.Context, o verdictOptions) (part readOptions, found bool, err error) {
-	source, extent, disconnect := in.openLargeStream(ctx, in.budget)
-	part.extent = extent
+func locateRelease(ctx context.Context, in *Events, o verdictOptions) (part ReadOptions, found bool, err error) {
+	source, extent, disconnect := in.OpenLargeStream(ctx, in.Budget)
+	part.Extent = extent
 	if source == nil {
 		return part, false, nil
 	}
@@ -57,7 +57,7 @@ func (in *eventInput) locateRelease(ctx context.Context, o verdictOptions) (part
 		searchEnd = o.to.Add(time.Nanosecond)
 	}
 	if since.IsZero() {
-		since, err = in.findRelease(ctx, source, o, timetext.TimeRange{From: extent.From, To: searchEnd})
+		since, err = findRelease(ctx, in, source, o, timetext.TimeRange{From: extent.From, To: searchEnd})
 		if err != nil {
 			return part, false, err
 		}
@@ -69,7 +69,7 @@ func (in *eventInput) locateRelease(ctx context.Context, o verdictOptions) (part
 	needed := []timetext.TimeRange{{From: since.Add(-verdictHistory), To: end}}
 	if o.new == "" {
 		// The stream may grow before it is read, which can change the days to compare with.
-		zone := in.cfg.KPIs.Session.Location
+		zone := in.Config.KPIs.Session.Location
 		span := timetext.TimeRange{From: since.In(zone), To: end.In(zone)}
 		grown := timetext.TimeRange{From: span.From, To: span.To.Add(verdict.QuietTime)}
 		for _, days := range append(lookback.BaselineDays(span), lookback.BaselineDays(grown)...) {
@@ -89,13 +89,13 @@ func (o *verdictOptions) isChatOfNewRelease(f *session.Fact) bool {
 
 // findRelease returns the time of the latest custom event "release" in span or, if o names a new
 // version, of that version's first event. It returns the zero time if there is no such event.
-func (in *eventInput) findRelease(ctx context.Context, source stream.Seeker, o verdictOptions, span timetext.TimeRange) (time.Time, error) {
+func findRelease(ctx context.Context, in *Events, source stream.Seeker, o verdictOptions, span timetext.TimeRange) (time.Time, error) {
 	var quiet time.Duration
 	if o.new != "" {
 		quiet = verdictHistory
 	}
 	scan := func(ctx context.Context, r timetext.TimeRange) (found time.Time, err error) {
-		set := collectors.New(in.cfg.KPIs)
+		set := collectors.New(in.Config.KPIs)
 		set.FactsOnly()
 		set.OnFact(func(f *session.Fact) {
 			isOtherBot := o.bot != "" && f.Bot != o.bot
@@ -113,7 +113,7 @@ func (in *eventInput) findRelease(ctx context.Context, source stream.Seeker, o v
 				}
 			}
 		})
-		_, err = count.Stream(ctx, in.cfg, set, source, in.log.Logger, count.StreamOptions{Ranges: []timetext.TimeRange{r}})
+		_, err = count.Stream(ctx, in.Config, set, source, in.Log.Logger, count.StreamOptions{Ranges: []timetext.TimeRange{r}})
 		return found, err
 	}
 	return lookback.Search(ctx, span, quiet, scan)

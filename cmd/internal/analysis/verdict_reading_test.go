@@ -32,10 +32,10 @@ func TestVerdictIsTheSameFromPartsOfALargeStream(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			in := inputWithBudget(t, 1000, nats...)
-			got, _, err := in.judgeRelease(t.Context(), c.verdictOptions)
+			got, _, err := judgeRelease(t.Context(), in, c.verdictOptions)
 			require.NoError(t, err)
 			require.WithinDuration(t, c.since, got.Since, 30*time.Minute)
-			part, _, err := in.locateRelease(t.Context(), c.verdictOptions)
+			part, _, err := locateRelease(t.Context(), in, c.verdictOptions)
 			require.NoError(t, err)
 			require.NotEmpty(t, part.Ranges)
 			for _, r := range part.Ranges {
@@ -43,7 +43,7 @@ func TestVerdictIsTheSameFromPartsOfALargeStream(t *testing.T) {
 			}
 			require.Equal(t, c.to.IsZero(), part.Ranges[len(part.Ranges)-1].To.IsZero(), "reading must stop after --to")
 
-			want, _, err := inputWithBudget(t, defaultBudget, nats...).judgeRelease(t.Context(), c.verdictOptions)
+			want, _, err := judgeRelease(t.Context(), newInput(t, nats...), c.verdictOptions)
 			require.NoError(t, err)
 			require.Positive(t, want.Old)
 			require.Equal(t, []any{want.Since, want.Verdict, want.Old, want.New, want.BaselineDays},
@@ -52,9 +52,9 @@ func TestVerdictIsTheSameFromPartsOfALargeStream(t *testing.T) {
 	}
 
 	in := inputWithBudget(t, 1000, nats...)
-	_, _, err := in.judgeRelease(t.Context(), verdictOptions{old: "/old", new: "/missing"})
+	_, _, err := judgeRelease(t.Context(), in, verdictOptions{old: "/old", new: "/missing"})
 	require.ErrorIs(t, err, verdict.ErrNoChats)
-	_, _, err = in.judgeRelease(t.Context(), verdictOptions{to: ago(40)})
+	_, _, err = judgeRelease(t.Context(), in, verdictOptions{to: ago(40)})
 	require.ErrorContains(t, err, `there is no custom event named "release"`)
 }
 
@@ -64,7 +64,7 @@ func TestVerdictFindsTheHistoryOfABotThatWasQuietInTheComparedHours(t *testing.T
 			e.Bot = "rare"
 		}
 	})
-	r, _, err := inputWithBudget(t, 1000, nats...).judgeRelease(t.Context(), verdictOptions{bot: "rare", from: simulatedEnd.Add(-time.Hour)})
+	r, _, err := judgeRelease(t.Context(), inputWithBudget(t, 1000, nats...), verdictOptions{bot: "rare", from: simulatedEnd.Add(-time.Hour)})
 	require.NoError(t, err)
 	require.Equal(t, verdict.TooFewChats, r.Verdict)
 }

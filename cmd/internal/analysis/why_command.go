@@ -29,9 +29,9 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 	link := cmd.Flag("chat-url", "URL template for opening a chat in your own chat viewer. If this flag is set, example "+
 		"chats are shown as links, with {chat} replaced by the chat ID.").PlaceHolder("URL").String()
 	maxEvents := addMaxEventsFlag(cmd)
-	flags := addInputFlags(cmd, "warn", cli.AnalysisCommand{
+	flags := AddFlags(cmd, "warn", cli.AnalysisCommand{
 		From:    "Time at which the problem began. By default, the command looks for the time of the most significant change. " + report.TimeHelp,
-		To:      "End of the period to analyze. Defaults to now. " + toHelp,
+		To:      "End of the period to analyze. Defaults to now. " + ToHelp,
 		Format:  "Output format: text or json. By default, the format follows the file extension of --output, or is text.",
 		Formats: []string{"text", "json"},
 		Segment: true,
@@ -39,13 +39,13 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 	})
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		question, err := why.Lookup(*name)
-		in, inputErr := flags.newInput(std, "bot-exporter why")
+		in, inputErr := flags.NewEvents(std, "bot-exporter why")
 		if err = errors.Join(err, inputErr); err != nil {
 			return 2, err
 		}
-		defer in.close()
-		format := flags.Format(in.log.WarnConfig)
-		span, err := parseTimeRange(flags.From, "to", flags.To, in.cfg.KPIs.Session.Location)
+		defer in.Close()
+		format := flags.Format(in.Log.WarnConfig)
+		span, err := ParseTimeRange(flags.From, "to", flags.To, in.Config.KPIs.Session.Location)
 		if err != nil {
 			return 2, err
 		}
@@ -53,13 +53,13 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, errors.New("invalid --chat-url: expected a URL that contains {chat} as a placeholder for the chat ID")
 		}
 		scope := whyScope{span: span, bot: flags.Bot, channel: flags.Channel, segment: flags.Segment, maxEvents: *maxEvents}
-		read, err := in.readCases(ctx, question, scope)
+		read, err := readCases(ctx, in, question, scope)
 		if err != nil {
 			return 1, err
 		}
 		cases := read.cases
-		stored := read.stored
-		if in.file != nil {
+		stored := read.Stored
+		if in.File != nil {
 			cases.AssumeQuietUntil(time.Now())
 		}
 		if span.To.IsZero() {
@@ -71,7 +71,7 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		if err := checkFilterMatched(cases.Reader, read.set); err != nil {
 			return 1, err
 		}
-		log := in.describeChatLog()
+		log := in.DescribeChatLog()
 		if err := checkKPIIsKnown(question, cases, log); err != nil {
 			return 1, err
 		}
@@ -80,7 +80,7 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		// An export can end in the middle of chats, which then look abandoned. A problem that seems to
 		// begin only in those last minutes is therefore not reported.
 		cut := stored.To.Add(-cases.IdleTime())
-		if in.file != nil && span.From.IsZero() && answer.Since.After(cut) && cut.After(stored.From) {
+		if in.File != nil && span.From.IsZero() && answer.Since.After(cut) && cut.After(stored.From) {
 			answer = cases.Explain(span.From, cut)
 			judgedUntil = cut
 		}
@@ -92,9 +92,9 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		case answer.Before.All == 0 && !answer.SideBySide:
 			return 1, errors.New("no chats before --from to compare with; choose a later time, or omit --from")
 		}
-		result := whyResult{Answer: answer, question: answer.Question, link: *link, zone: in.cfg.KPIs.Session.Location, read: read.coverage}
+		result := whyResult{Answer: answer, question: answer.Question, link: *link, zone: in.Config.KPIs.Session.Location, read: read.coverage}
 		result.bot = flags.Bot
-		result.next = flags.newFollowUp(&in, read.readResult)
+		result.next = flags.NewFollowUp(in, read.ReadResult)
 		if !answer.Since.IsZero() {
 			result.release = cases.NearestRelease(answer.Since)
 		}
@@ -103,7 +103,7 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 			result.excludedChats = cases.ActiveAfter(judgedUntil)
 		}
 		result.fromRelease = result.release != nil && result.release.At.Sub(span.From).Abs() < time.Minute
-		result.unknownReason, err = in.whyResultIsUnknown(&result)
+		result.unknownReason, err = whyResultIsUnknown(in, &result)
 		if err != nil {
 			return 1, err
 		}

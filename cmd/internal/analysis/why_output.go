@@ -25,7 +25,7 @@ type whyResult struct {
 	link          string         // URL template in which {chat} stands for a chat ID; optional
 	zone          *time.Location
 	bot           string // the value of --bot
-	next          followUp
+	next          FollowUp
 	read          coverage
 	unknownReason string // set if the layout of a chat log dictates the KPI
 }
@@ -41,8 +41,8 @@ func (r *whyResult) writeText(out io.Writer) error {
 		fmt.Fprintf(out, "This answer leaves out %s with activity after %s, because the outcome is not known yet.\n",
 			cli.Plural(r.excludedChats, "chat"), r.clock(r.excludedAfter))
 	}
-	if r.next.segment != "" {
-		fmt.Fprintf(out, "Only the chats of the segment \"%s\" were analyzed.\n", printable(r.next.segment))
+	if r.next.Segment != "" {
+		fmt.Fprintf(out, "Only the chats of the segment \"%s\" were analyzed.\n", printable(r.next.Segment))
 	}
 	r.writeRates(out)
 	if r.SideBySide {
@@ -57,18 +57,18 @@ func (r *whyResult) writeText(out io.Writer) error {
 	}
 	if rise := r.Rejections; rise != nil {
 		fmt.Fprintf(out, "This answer may be wrong, because %.1f%% of all events were rejected since %s, compared with %.1f%% before. "+
-			"To see why, run: %s\n", rise.Now.Percent(), r.clock(rise.Since), rise.Before.Percent(), r.next.check)
+			"To see why, run: %s\n", rise.Now.Percent(), r.clock(rise.Since), rise.Before.Percent(), r.next.Check)
 	}
 	r.writeWeighting(out)
 	steps := r.segmentSteps()
 	if r.release != nil && !q.ServiceDesk {
 		step := fmt.Sprintf("The bot %s had a release at %s.", r.release.Bot, r.clock(r.release.At))
 		if r.Causes != nil && !r.fromRelease { // otherwise, verdict would only suggest this command again
-			step += " To check that release, run: " + r.next.command(r.release.Bot, "verdict", timeFlag("from", r.release.At))
+			step += " To check that release, run: " + r.next.Command(r.release.Bot, "verdict", TimeFlag("from", r.release.At))
 		}
 		steps = append(steps, step)
 	}
-	err := printWhy(out, q, r.Answer, advice{steps, r.next.segment != "", r.examinedOnlySegments()}, r.link)
+	err := printWhy(out, q, r.Answer, advice{steps, r.next.Segment != "", r.examinedOnlySegments()}, r.link)
 	if err != nil {
 		return err
 	}
@@ -123,7 +123,7 @@ func (r *whyResult) writeWeighting(out io.Writer) {
 
 // examinedOnlySegments reports whether the task was to find the segment that an alert is about.
 func (r *whyResult) examinedOnlySegments() bool {
-	return r.question.AboutSegment && r.next.segment == ""
+	return r.question.AboutSegment && r.next.Segment == ""
 }
 
 // segmentSteps returns a sentence with a command for each segment that is a cause and has a past, for a rise that no segment explains,
@@ -133,18 +133,18 @@ func (r *whyResult) segmentSteps() (steps []string) {
 		c := &r.Causes[i]
 		if c.Values == nil && r.examinedOnlySegments() {
 			steps = append(steps, "Only segments were compared. To look for other causes, such as a topic, tool or model, run: "+
-				r.next.command(r.bot, "why", r.question.KPI))
+				r.next.Command(r.bot, "why", r.question.KPI))
 		}
-		if v := c.Values; len(v) == 1 && v[0].Dimension == chats.Segment && c.Before.All > 0 && isSafeToPaste(v[0].Name) {
+		if v := c.Values; len(v) == 1 && v[0].Dimension == chats.Segment && c.Before.All > 0 && IsSafeToPaste(v[0].Name) {
 			within := r.next
-			within.segment = v[0].Name
+			within.Segment = v[0].Name
 			steps = append(steps, fmt.Sprintf("To look for the cause within %s, run: %s", v,
-				within.command(r.bot, "why", r.question.Name(), timeFlag("from", r.Since))))
+				within.Command(r.bot, "why", r.question.Name(), TimeFlag("from", r.Since))))
 		}
 	}
 	if other := r.AlsoWorse; other != nil {
 		steps = append(steps, fmt.Sprintf("The %s also got worse. To look for the cause, run: %s",
-			strings.ToLower(other.KPI), r.next.command(r.bot, "why", other.KPI)))
+			strings.ToLower(other.KPI), r.next.Command(r.bot, "why", other.KPI)))
 	}
 	return steps
 }

@@ -31,7 +31,7 @@ func fullWhyResult(t *testing.T) *whyResult {
 	return &whyResult{
 		question: question, zone: zone, bot: "bank", link: "crm?a&chat={chat}", excludedAfter: december(3, 11, 50), excludedChats: 12,
 		release: &chats.Release{Bot: "shop", At: december(3, 7, 55)},
-		next:    followUp{program: "bot-exporter", check: "bot-exporter check"},
+		next:    FollowUp{Program: "bot-exporter", Check: "bot-exporter check"},
 		read: coverage{partial: true, zone: zone, extent: stream.Extent{Messages: 9000}, Sample: lookback.Sample{
 			Periods: []timetext.TimeRange{{From: december(2, 8, 0).Add(1), To: december(2, 12, 0).Add(1)}, {From: december(3, 7, 30)}},
 		}},
@@ -104,7 +104,7 @@ func TestWhyAdviceFitsTheQuestionAndTheSegment(t *testing.T) {
 		require.NoError(t, r.writeText(&out))
 		return out.String()
 	}
-	require.Contains(t, text(func(r *whyResult) { r.next.segment = "acme" }), "\nCheck what is specific to this segment")
+	require.Contains(t, text(func(r *whyResult) { r.next.Segment = "acme" }), "\nCheck what is specific to this segment")
 	require.NotContains(t, text(func(r *whyResult) { r.Causes[0].Values[0].Name = "it's" }), "--segment")
 	require.NotContains(t, text(func(r *whyResult) { r.Causes[0].Values = slices.Repeat(r.Causes[0].Values, 2) }), "--segment")
 	desk, err := why.Lookup("BotHandoverUnanswered")

@@ -36,19 +36,19 @@ func addMaxEventsFlag(cmd *kingpin.CmdClause) *uint64 {
 
 // casesRead is the result of readCases.
 type casesRead struct {
-	readResult
+	ReadResult
 	cases    *why.Cases
 	set      *collectors.Set // has fed the cases
 	coverage coverage
 }
 
 // readCases reads the events that a question needs.
-func (in *eventInput) readCases(ctx context.Context, q *why.Question, scope whyScope) (casesRead, error) {
+func readCases(ctx context.Context, in *Events, q *why.Question, scope whyScope) (casesRead, error) {
 	request := lookback.Request{
-		From: scope.span.From, To: scope.span.To, IdleTimeout: q.IdleTimeout(), Zone: in.cfg.KPIs.Session.Location,
-		Budget: cmp.Or(scope.maxEvents, in.budget),
+		From: scope.span.From, To: scope.span.To, IdleTimeout: q.IdleTimeout(), Zone: in.Config.KPIs.Session.Location,
+		Budget: cmp.Or(scope.maxEvents, in.Budget),
 	}
-	read, err := in.readSample(ctx, q, scope, request)
+	read, err := readSample(ctx, in, q, scope, request)
 	if err != nil {
 		return read, err
 	}
@@ -59,36 +59,36 @@ func (in *eventInput) readCases(ctx context.Context, q *why.Question, scope whyS
 	}
 	// Only the matching chats are kept, so the larger budget costs time but little memory.
 	request.Budget = uint64(min(float64(read.coverage.extent.Messages), float64(request.Budget)*enoughShare/share))
-	return in.readSample(ctx, q, scope, request)
+	return readSample(ctx, in, q, scope, request)
 }
 
 // readSample reads as many events as the request allows.
-func (in *eventInput) readSample(ctx context.Context, q *why.Question, scope whyScope, request lookback.Request) (casesRead, error) {
-	sample, err := in.chooseSample(ctx, request)
+func readSample(ctx context.Context, in *Events, q *why.Question, scope whyScope, request lookback.Request) (casesRead, error) {
+	sample, err := chooseSample(ctx, in, request)
 	if err != nil {
 		return casesRead{}, err
 	}
-	cases, set := why.New(q, in.cfg.KPIs)
+	cases, set := why.New(q, in.Config.KPIs)
 	set.FactsOnly()
 	cases.Bot = scope.bot
 	cases.Channel = scope.channel
 	cases.Segment = scope.segment
 	cases.Periods = sample.Periods
 	cases.Until = scope.span.To
-	part := readOptions{extent: sample.extent}
+	part := ReadOptions{Extent: sample.extent}
 	part.Ranges = sample.Ranges
-	read, err := in.readEvents(ctx, set, part)
+	read, err := in.Read(ctx, set, part)
 	if err != nil {
 		return casesRead{}, err
 	}
-	in.closeLastChats(set)
+	in.CloseLastChats(set)
 	cases.Finish()
-	return casesRead{readResult: read, cases: cases, set: set, coverage: sample}, nil
+	return casesRead{ReadResult: read, cases: cases, set: set, coverage: sample}, nil
 }
 
 // chooseSample returns the part of the stream to read, which is empty if all events are to be read.
-func (in *eventInput) chooseSample(ctx context.Context, r lookback.Request) (c coverage, err error) {
-	source, extent, disconnect := in.openLargeStream(ctx, r.Budget)
+func chooseSample(ctx context.Context, in *Events, r lookback.Request) (c coverage, err error) {
+	source, extent, disconnect := in.OpenLargeStream(ctx, r.Budget)
 	c.extent = extent
 	if source == nil {
 		return c, nil

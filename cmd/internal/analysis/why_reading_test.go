@@ -32,17 +32,17 @@ func TestPartialReadFindsTheSameCasesInItsPeriods(t *testing.T) {
 			q, err := why.Lookup(c.question)
 			require.NoError(t, err)
 			in := inputWithBudget(t, budget, append(c.flags, nats...)...)
-			read, err := in.readCases(t.Context(), q, whyScope{span: c.span})
+			read, err := readCases(t.Context(), in, q, whyScope{span: c.span})
 			require.NoError(t, err)
 			require.GreaterOrEqual(t, len(read.coverage.Periods), 4)
 			require.InDelta(t, 0.9*budget, sumCounter(read.set, collectors.Events), 0.15*budget, "events read")
 			require.Zero(t, sumCounter(read.set, collectors.ClockDoubted))
 			require.Zero(t, sumCounter(read.set, collectors.EventsLost))
 
-			whole, wholeSet := why.New(q, in.cfg.KPIs)
+			whole, wholeSet := why.New(q, in.Config.KPIs)
 			whole.Periods = read.coverage.Periods
 			whole.Until = c.span.To
-			_, err = in.readEvents(t.Context(), wholeSet, readOptions{})
+			_, err = in.Read(t.Context(), wholeSet, ReadOptions{})
 			require.NoError(t, err)
 			from := read.coverage.Periods[len(read.coverage.Periods)-1].From
 			got, want := read.cases.Explain(from, simulatedEnd), whole.Explain(from, simulatedEnd)
@@ -95,7 +95,7 @@ func TestWhyReadsMoreForABotWithLittleTraffic(t *testing.T) {
 	require.NoError(t, err)
 	const budget = 8000
 	eventsRead := func(scope whyScope) float64 {
-		read, err := inputWithBudget(t, budget, nats...).readCases(t.Context(), q, scope)
+		read, err := readCases(t.Context(), inputWithBudget(t, budget, nats...), q, scope)
 		require.NoError(t, err)
 		return sumCounter(read.set, collectors.Events)
 	}

@@ -30,7 +30,7 @@ func SuggestChats(flags []string) report.ChatsCommand {
 
 // scopedCommand returns a command line for a bot, a channel and a time range, or "" if a name is not safe to paste.
 func scopedCommand(flags []string, of report.Pair, span timetext.TimeRange, args ...string) string {
-	if !isSafeToPaste(of.Bot) || !isSafeToPaste(of.Channel) {
+	if !IsSafeToPaste(of.Bot) || !IsSafeToPaste(of.Channel) {
 		return ""
 	}
 	var scope []string
@@ -38,22 +38,22 @@ func scopedCommand(flags []string, of report.Pair, span timetext.TimeRange, args
 		scope = append(scope, "--channel="+cli.ShellQuote(of.Channel))
 	}
 	if !span.From.IsZero() {
-		scope = append(scope, timeFlag("from", span.From))
+		scope = append(scope, TimeFlag("from", span.From))
 	}
-	scope = append(scope, timeFlag("to", span.To))
-	next := followUp{program: "bot-exporter", flags: slices.Concat(scope, flags)}
-	return next.command(of.Bot, args...)
+	scope = append(scope, TimeFlag("to", span.To))
+	next := FollowUp{Program: "bot-exporter", Flags: slices.Concat(scope, flags)}
+	return next.Command(of.Bot, args...)
 }
 
 // suggestCommands adds the suggested commands to a report of the input. Standard input gets none, because it cannot be read again.
-func (f *inputFlags) suggestCommands(r *report.Report, in *eventInput) {
-	if file, _ := f.File(); file == "-" { // newInput has reported the error
+func suggestCommands(r *report.Report, f *Flags, in *Events) {
+	if file, _ := f.File(); file == "-" { // NewEvents has reported the error
 		return
 	}
 	isScope := func(flag string) bool {
 		return strings.HasPrefix(flag, "--to=") || strings.HasPrefix(flag, "--channel=")
 	}
-	flags := slices.DeleteFunc(f.newFollowUp(in, readResult{}).flags, isScope)
+	flags := slices.DeleteFunc(f.NewFollowUp(in, ReadResult{}).Flags, isScope)
 	r.Why = SuggestWhy(flags)
 	r.Chats = SuggestChats(flags)
 }

@@ -85,7 +85,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		c := &checker{Linter: lint.New(cfg.Events), traces: explainer, patternCounts: map[string]int{}, strict: *strict,
 			kpis: cfg.KPIs, filter: eventFilter{bot: flags.Bot, channel: flags.Channel}}
 		var spanErr error
-		c.filter.span, spanErr = analysis.SelectedTimeRange(flags, cfg.KPIs.Session.Location)
+		c.filter.span, spanErr = analysis.ParseTimeRange(flags.From, "to", flags.To, cfg.KPIs.Session.Location)
 		_, err = inputfile.ChatLogOptions(flags, "", cfg.KPIs.Session.Location) // Invalid flags are an error with --nats, too.
 		if err = errors.Join(err, spanErr); err != nil {
 			return 2, err
