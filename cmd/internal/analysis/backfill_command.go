@@ -14,6 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/backfill"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
@@ -43,11 +44,11 @@ func BackfillCommand(app *kingpin.Application) (string, cli.Command) {
 		"fails if the new samples would conflict with existing samples.").Bool()
 	dry := cmd.Flag("dry-run", "Process all events and print the number of samples and bytes that would be written, "+
 		"without saving or sending the samples.").Bool()
-	flags := AddFlags(cmd, "info", cli.AnalysisCommand{
+	flags := input.AddFlags(cmd, "info", cli.AnalysisCommand{
 		From: "Start of the period to write. By default, the period starts at the first event, ignoring isolated events that are much " +
 			"older than the rest. " + report.TimeHelp,
 		To: "End of the period to write. Defaults to now for the stream, to the last event for an event file, and to the time at " +
-			"which the last chat closes for a chat log. With --format=blocks, the last 3 hours before now are never written. " + ToHelp +
+			"which the last chat closes for a chat log. With --format=blocks, the last 3 hours before now are never written. " + input.ToHelp +
 			" If the value is the name of a format, this flag is equivalent to --format.",
 		Format: "Type of output. \"openmetrics\", the default, writes OpenMetrics text. \"blocks\" writes TSDB blocks to the data " +
 			"directory of Prometheus, which loads them within a minute. \"remote-write\" sends the samples with the Prometheus remote " +
@@ -134,7 +135,7 @@ func parseBackfillRange(step time.Duration, from, endFlag, end string, zone *tim
 	if step < time.Second || step%time.Second != 0 {
 		return r, fmt.Errorf("invalid --step=%s: expected a whole number of seconds, at least 1s", step)
 	}
-	span, err := ParseTimeRange(from, endFlag, end, zone)
+	span, err := input.ParseTimeRange(from, endFlag, end, zone)
 	r.From = span.From
 	r.Until = span.To
 	return r, err
@@ -146,7 +147,7 @@ var errNoMatch = errors.New(`no events match --bot and --channel; to see which b
 
 // backfiller holds the state of one run of the backfill command.
 type backfiller struct {
-	*Events
+	*input.Events
 	timeRange    backfill.Range
 	end          time.Time // end of the history: the time up to which the stream was read, or a file's last event or timeout
 	hasEndFlag   bool      // the user has set the end of the period
@@ -168,7 +169,7 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 	set.Restrict(b.bot, b.channel)
 	recorder, counting := backfill.Record(ctx, set, b.timeRange, align, dir)
 	defer recorder.Close()
-	read, err := b.Read(counting, set, ReadOptions{})
+	read, err := b.Read(counting, set, input.ReadOptions{})
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
@@ -21,9 +22,9 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("chats", "Export one row per chat for further analysis.\n\n"+
 		"Reads all events in the NATS stream, or in a file, and writes a table for use in a "+
 		"spreadsheet or notebook. Chats are counted in the same way as in the metrics, so the column totals match the KPIs.")
-	flags := AddFlags(cmd, "warn", cli.AnalysisCommand{
+	flags := input.AddFlags(cmd, "warn", cli.AnalysisCommand{
 		From: "Include only chats that started at or after this time. " + report.TimeHelp,
-		To:   "Include only chats that started up to this time. " + ToHelp,
+		To:   "Include only chats that started up to this time. " + input.ToHelp,
 		Format: "Output format. \"csv\" is standard CSV. \"excel\" is a tab-separated variant that Excel opens correctly with any " +
 			"regional settings. \"json\" is an array with one object per chat. The default is csv, whatever the name of the --output file.",
 		KeepsDefault: []string{".json", ".excel"},
@@ -45,7 +46,7 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		defer in.Close()
 		format := flags.Format(in.Log.WarnConfig)
-		span, err := ParseTimeRange(flags.From, "to", flags.To, in.Config.KPIs.Session.Location)
+		span, err := input.ParseTimeRange(flags.From, "to", flags.To, in.Config.KPIs.Session.Location)
 		if err != nil {
 			return 2, err
 		}
@@ -56,7 +57,7 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 		if os.Getenv("GOGC") == "" {
 			debug.SetGCPercent(50) // All rows stay in memory, and the default GOGC would double their footprint.
 		}
-		read, err := in.Read(ctx, set, ReadOptions{})
+		read, err := in.Read(ctx, set, input.ReadOptions{})
 		if err != nil {
 			return 1, err
 		}

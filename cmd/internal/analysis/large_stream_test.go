@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
@@ -54,10 +55,10 @@ func storeSimulated(t *testing.T, cfg simulate.Config, changes ...func(time.Time
 }
 
 // newInput returns the input that the flags select.
-func newInput(t *testing.T, args ...string) *Events {
+func newInput(t *testing.T, args ...string) *input.Events {
 	t.Helper()
 	app := kingpin.New("test", "")
-	flags := AddFlags(app.Command("read", ""), "warn", cli.AnalysisCommand{})
+	flags := input.AddFlags(app.Command("read", ""), "warn", cli.AnalysisCommand{})
 	_, err := app.Parse(append([]string{"read"}, args...))
 	require.NoError(t, err)
 	in, err := flags.NewEvents(cli.Stdio{Err: io.Discard}, "test")
@@ -66,7 +67,7 @@ func newInput(t *testing.T, args ...string) *Events {
 }
 
 // inputWithBudget is like newInput, but a stream is large above the given size.
-func inputWithBudget(t *testing.T, budget uint64, args ...string) *Events {
+func inputWithBudget(t *testing.T, budget uint64, args ...string) *input.Events {
 	t.Helper()
 	in := newInput(t, args...)
 	in.Budget = budget

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -32,7 +33,7 @@ func ReplayCommand(app *kingpin.Application) (string, cli.Command) {
 	flags := cli.AddAnalysisFlags(cmd, cli.AnalysisCommand{
 		File:    cli.InputFileHelp,
 		From:    "Skip the events before this time. " + report.TimeHelp,
-		To:      "Skip the events after this time. " + ToHelp,
+		To:      "Skip the events after this time. " + input.ToHelp,
 		Format:  "Output format: text (the Prometheus text format, which is the default) or openmetrics.",
 		Formats: []string{"text", "openmetrics"},
 	})
@@ -43,7 +44,7 @@ func ReplayCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, err
 		}
 		settings.WarnIfTZIgnored(cfg, std.Warn)
-		span, spanErr := ParseTimeRange(flags.From, "to", flags.To, cfg.KPIs.Session.Location)
+		span, spanErr := input.ParseTimeRange(flags.From, "to", flags.To, cfg.KPIs.Session.Location)
 		file, err := inputfile.New(flags, cfg, std, slog.New(slog.DiscardHandler))
 		if err = errors.Join(err, spanErr); err != nil {
 			return 2, err
@@ -83,7 +84,7 @@ func ReplayCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		var noEventsErr error
 		if result.Messages > 0 { // An empty file is not an error, because a day may have no events.
-			noEventsErr = CheckHasEvents(file, result, set)
+			noEventsErr = input.CheckHasEvents(file, result, set)
 		}
 		if rejected > 0 && noEventsErr == nil {
 			fmt.Fprintln(std.Err, `To see which events were rejected and why, run "bot-exporter check" on the file.`)

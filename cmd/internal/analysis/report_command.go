@@ -14,6 +14,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
@@ -31,10 +32,10 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 		". The list can contain only one of day, week and month.").PlaceHolder("LIST").String()
 	chatValue := cmd.Flag("chat-value", "Amount of money that you save when a chat needs no human agent, such as '4 EUR'. "+
 		"If this flag is set, the report shows the total savings after subtracting LLM costs.").PlaceHolder("AMOUNT").String()
-	flags := AddFlags(cmd, "warn", cli.AnalysisCommand{
+	flags := input.AddFlags(cmd, "warn", cli.AnalysisCommand{
 		From: "Start of the period. By default, the report covers last week, from Monday to Sunday, or the whole of a chat log. " +
 			report.TimeHelp,
-		To: "End of the period. Defaults to now. Requires --from, except for a chat log. " + ToHelp,
+		To: "End of the period. Defaults to now. Requires --from, except for a chat log. " + input.ToHelp,
 		Format: "Output format: table, csv, json or html. The HTML report is a single file with charts that you can email or print. By " +
 			"default, the format follows the file extension of --output, or is table if the extension is .zst or is not a known format.",
 		Formats:      []string{"table", "csv", "json", "html"},
@@ -67,7 +68,7 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 		if err != nil {
 			return 2, err
 		}
-		if _, err := ParseTimeRange(flags.From, "to", flags.To, in.Config.KPIs.Session.Location); err != nil {
+		if _, err := input.ParseTimeRange(flags.From, "to", flags.To, in.Config.KPIs.Session.Location); err != nil {
 			return 2, err // fail before a long file is read
 		}
 		if in.File != nil {
@@ -86,7 +87,7 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 		// CSV and JSON have the breakdowns, as the downloads of /report do, but not again for each day.
 		o.Detailed = format != "table" && !slices.ContainsFunc(o.By, report.IsStep)
 		o.RowsOnly = format != "table" && format != "html"
-		events := reportSource(in, ReadOptions{})
+		events := reportSource(in, input.ReadOptions{})
 		makeReport := func(o report.Options) (*report.Report, error) {
 			if format == "html" {
 				o = o.Charted()
@@ -161,7 +162,7 @@ func periodOfNewInstallation(err error) (report.Period, bool) {
 
 // reportPeriod returns the period that --from and --to select. For a chat log, they default to the
 // days of its first and its last message.
-func reportPeriod(in *Events, from, to string) (report.Period, error) {
+func reportPeriod(in *input.Events, from, to string) (report.Period, error) {
 	zone := in.Config.KPIs.Session.Location
 	if !in.IsChatLog() {
 		return report.ParsePeriod(from, to, time.Now(), zone)
@@ -178,9 +179,9 @@ func reportPeriod(in *Events, from, to string) (report.Period, error) {
 }
 
 // reportSource returns the events as a source for a report. A file must be open.
-func reportSource(in *Events, o ReadOptions) *report.Events {
+func reportSource(in *input.Events, o input.ReadOptions) *report.Events {
 	reader := in
-	var last ReadResult
+	var last input.ReadResult
 	source := &report.Events{
 		Config: in.Config.KPIs,
 		Run: func(ctx context.Context, set *collectors.Set) (time.Time, error) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
@@ -19,11 +20,11 @@ import (
 
 func TestReportSourceDescribesTheFile(t *testing.T) {
 	enterExampleDir(t)
-	read := func(name string) (*Events, *report.Events) {
+	read := func(name string) (*input.Events, *report.Events) {
 		in := newInput(t, name)
 		t.Cleanup(in.Close)
 		require.NoError(t, in.File.Open(t.Context()))
-		source := reportSource(in, ReadOptions{})
+		source := reportSource(in, input.ReadOptions{})
 		_, err := source.Run(t.Context(), collectors.New(source.Config))
 		require.NoError(t, err)
 		require.True(t, source.FromFile)
@@ -40,7 +41,7 @@ func TestReportSourceDescribesTheFile(t *testing.T) {
 	require.Equal(t, in.File.Log.Summary.Warnings, warnings)
 	require.Equal(t, &report.ChatLog{NoUsers: true, NoHandovers: true, AlwaysAnswered: true, RowsAreChats: true, Columns: []string{"time", "question", "answer"}}, source.ChatLog)
 
-	require.True(t, reportSource(newInput(t, "-"), ReadOptions{}).SinglePass)
+	require.True(t, reportSource(newInput(t, "-"), input.ReadOptions{}).SinglePass)
 }
 
 func TestHTMLReportSuggestsWhyUnlessItReadsAPipe(t *testing.T) {

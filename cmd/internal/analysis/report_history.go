@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
@@ -19,7 +20,7 @@ import (
 
 // historySource returns the history of the exporter with the given data directory, if the report should read it instead of
 // the stream. Otherwise, it returns nil. If the report covers that exporter's stream, historySource sets o.Partition.
-func historySource(ctx context.Context, in *Events, storagePath string, o *report.Options) *report.HistorySource {
+func historySource(ctx context.Context, in *input.Events, storagePath string, o *report.Options) *report.HistorySource {
 	const skipped = "reading the stream instead of the exporter's history"
 	if storagePath == "" || in.File != nil {
 		return nil
@@ -78,7 +79,7 @@ func historySource(ctx context.Context, in *Events, storagePath string, o *repor
 
 // endOfPause returns the end of the pause that follows a checkpoint's last message, which a report must not take for missing
 // data. It returns the zero time if there is no such pause, or if the pause is over and mayBeOver is false.
-func endOfPause(ctx context.Context, in *Events, at stream.Position, mayBeOver bool) time.Time {
+func endOfPause(ctx context.Context, in *input.Events, at stream.Position, mayBeOver bool) time.Time {
 	const minPause = time.Minute // a shorter pause is not worth loading the exporter's state
 	source, disconnect, err := in.WithoutLog().Connect(ctx)
 	if err != nil {
@@ -101,7 +102,7 @@ func endOfPause(ctx context.Context, in *Events, at stream.Position, mayBeOver b
 }
 
 // otherStream says why the flags select another stream than the stream of a checkpoint, or returns "".
-func otherStream(in *Events, cp *engine.Checkpoint, extent stream.Extent, available bool) string {
+func otherStream(in *input.Events, cp *engine.Checkpoint, extent stream.Extent, available bool) string {
 	isDefault := cli.ConnectionFlags(jetstream.Config{URLs: []string{cli.DefaultServer}}, in.Stream) == nil
 	sameSubjects := slices.Equal(slices.Sorted(slices.Values(cp.Subjects)), slices.Sorted(slices.Values(in.Stream.Subjects)))
 	// A stream that replaced the exporter's stream was created after the last counted message.

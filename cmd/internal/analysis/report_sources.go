@@ -6,6 +6,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
@@ -54,13 +55,13 @@ func (f *PrometheusFlags) CheckSelector() error {
 // StreamSource returns the source that the report command uses for a stream, for use in another command.
 // The source opens its own connection and consumer each time it is read, and it logs nothing.
 func StreamSource(cfg config.Config, nats jetstream.Config, source jetstream.Options, o count.StreamOptions) *report.Events {
-	in := &Events{Config: cfg, NATS: nats, Stream: source}
-	return reportSource(in.WithoutLog(), ReadOptions{StreamOptions: o})
+	in := &input.Events{Config: cfg, NATS: nats, Stream: source}
+	return reportSource(in.WithoutLog(), input.ReadOptions{StreamOptions: o})
 }
 
 // StreamExtent describes a stream without reading its messages.
 func StreamExtent(ctx context.Context, nats jetstream.Config, options jetstream.Options) (stream.Extent, error) {
-	in := &Events{NATS: nats, Stream: options}
+	in := &input.Events{NATS: nats, Stream: options}
 	source, disconnect, err := in.WithoutLog().Connect(ctx)
 	if err != nil {
 		return stream.Extent{}, err

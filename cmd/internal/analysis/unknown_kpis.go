@@ -7,6 +7,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
@@ -18,7 +19,7 @@ func unknownKPIError(log *report.ChatLog, s *collectors.Signal) error {
 }
 
 // whyOutcomesAreUnknown returns the reason if the input is a chat log in which no chat can fail, and "" otherwise.
-func whyOutcomesAreUnknown(in *Events) (string, error) {
+func whyOutcomesAreUnknown(in *input.Events) (string, error) {
 	log := in.DescribeChatLog()
 	if log == nil || !log.AlwaysAnswered || log.HasFallbacks {
 		return "", nil
@@ -35,7 +36,7 @@ func whyOutcomesAreUnknown(in *Events) (string, error) {
 }
 
 // whyLayoutDictates returns the reason if the layout of a chat log dictates the KPI with the given name, and "" otherwise.
-func whyLayoutDictates(in *Events, kpi string) (string, error) {
+func whyLayoutDictates(in *input.Events, kpi string) (string, error) {
 	log := in.DescribeChatLog()
 	switch kpi {
 	case collectors.Containment.Name:
@@ -52,7 +53,7 @@ func whyLayoutDictates(in *Events, kpi string) (string, error) {
 }
 
 // whyResultIsUnknown returns the reason if the layout of a chat log dictates the result of the why command, and "" otherwise.
-func whyResultIsUnknown(in *Events, r *whyResult) (string, error) {
+func whyResultIsUnknown(in *input.Events, r *whyResult) (string, error) {
 	switch {
 	case !r.question.AboutOutcomes():
 		return whyLayoutDictates(in, r.question.Name())
@@ -67,7 +68,7 @@ func whyResultIsUnknown(in *Events, r *whyResult) (string, error) {
 
 // hideDictatedKPIs lists the KPIs that the layout of a chat log dictates as not measured. The verdict stays the same,
 // because the other KPIs can still be compared.
-func hideDictatedKPIs(in *Events, r *verdict.Result) error {
+func hideDictatedKPIs(in *input.Events, r *verdict.Result) error {
 	for _, kpi := range []string{collectors.Containment.Name, chats.SingleMessageRate.Name} {
 		reason, err := whyLayoutDictates(in, kpi)
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
@@ -30,10 +31,10 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 		"attribute of its events. Requires --old.").PlaceHolder("RELEASE").StringVar(&o.new)
 	tolerances := addToleranceFlags(cmd)
 	gate := addGateFlags(cmd)
-	flags := AddFlags(cmd, "warn", cli.AnalysisCommand{
+	flags := input.AddFlags(cmd, "warn", cli.AnalysisCommand{
 		From: "Time of the release. Defaults to the time of the latest custom event named \"release\". If --new is set, defaults to " +
 			"the start of the first chat of the new release. " + report.TimeHelp,
-		To:      "Include only releases and chats up to this time. Defaults to now. " + ToHelp,
+		To:      "Include only releases and chats up to this time. Defaults to now. " + input.ToHelp,
 		Format:  "Output format: text or json. By default, the format follows the file extension of --output.",
 		Formats: []string{"text", "json"},
 		Segment: true,
@@ -55,7 +56,7 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 			}
 			flags.From = *since
 		}
-		span, err := ParseTimeRange(flags.From, "to", flags.To, zone)
+		span, err := input.ParseTimeRange(flags.From, "to", flags.To, zone)
 		if err != nil {
 			return 2, err
 		}

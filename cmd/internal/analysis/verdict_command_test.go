@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
@@ -15,7 +16,7 @@ func verdictText(t *testing.T, r verdict.Result, bot string) string {
 	t.Helper()
 	var out strings.Builder
 	r.Since = time.Date(2026, 3, 9, 8, 0, 0, 0, time.UTC)
-	require.NoError(t, printVerdict(&out, &r, bot, FollowUp{Program: "bot-exporter"}))
+	require.NoError(t, printVerdict(&out, &r, bot, input.FollowUp{Program: "bot-exporter"}))
 	return out.String()
 }
 

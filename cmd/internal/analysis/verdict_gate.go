@@ -11,6 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 )
 
@@ -57,7 +58,7 @@ func addGateFlags(cmd *kingpin.CmdClause) *gate {
 type judgeFunc func(context.Context) (*verdict.Result, error)
 
 // decide returns the final result for the release that o selects, and describes the last read.
-func (g *gate) decide(ctx context.Context, in *Events, o verdictOptions) (*verdict.Result, ReadResult, error) {
+func (g *gate) decide(ctx context.Context, in *input.Events, o verdictOptions) (*verdict.Result, input.ReadResult, error) {
 	if g.tooFew != tooFewWait {
 		return judgeRelease(ctx, in, o)
 	}
@@ -70,7 +71,7 @@ func (g *gate) decide(ctx context.Context, in *Events, o verdictOptions) (*verdi
 	if finished := o.to.Add(verdict.QuietTime + time.Minute); !o.to.IsZero() && finished.Before(deadline) {
 		deadline = finished
 	}
-	var last ReadResult
+	var last input.ReadResult
 	result, err := g.wait(ctx, deadline, func(ctx context.Context) (*verdict.Result, error) {
 		result, read, err := judgeRelease(ctx, in, o)
 		last = read

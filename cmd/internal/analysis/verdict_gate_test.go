@@ -16,6 +16,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -172,7 +173,7 @@ func TestWaitFollowsARealStreamThroughAnOutage(t *testing.T) {
 
 	app := kingpin.New("bot-exporter", "")
 	cmd := app.Command("verdict", "")
-	g, flags := addGateFlags(cmd), AddFlags(cmd, "error", cli.AnalysisCommand{Formats: []string{"text"}})
+	g, flags := addGateFlags(cmd), input.AddFlags(cmd, "error", cli.AnalysisCommand{Formats: []string{"text"}})
 	_, err := app.Parse([]string{"verdict", "--too-few=wait", "--nats.url=" + url})
 	require.NoError(t, err)
 	var progress strings.Builder

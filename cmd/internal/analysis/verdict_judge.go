@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 )
 
 // verdictOptions select the release to judge and the chats to judge it by.
@@ -54,7 +55,7 @@ func (p *percentage) Set(text string) error {
 const maxPercentage = 1_000_000
 
 // readAndJudge is judgeRelease for the events that part selects.
-func readAndJudge(ctx context.Context, in *Events, o verdictOptions, part ReadOptions) (*verdict.Result, ReadResult, error) {
+func readAndJudge(ctx context.Context, in *input.Events, o verdictOptions, part input.ReadOptions) (*verdict.Result, input.ReadResult, error) {
 	collector, set := verdict.NewCollector(in.Config.KPIs, o.old, o.new)
 	set.FactsOnly()
 	collector.Bot = o.bot

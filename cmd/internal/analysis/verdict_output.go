@@ -13,6 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/rejections"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
@@ -20,7 +21,7 @@ import (
 
 // printVerdict prints the comparison for human readers, followed by the verdict and the next step.
 // The argument bot is the value of --bot.
-func printVerdict(out io.Writer, r *verdict.Result, bot string, next FollowUp) error {
+func printVerdict(out io.Writer, r *verdict.Result, bot string, next input.FollowUp) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	if next.Segment != "" {
 		fmt.Fprintf(w, "Only the chats of the segment \"%s\" were compared.\n", printable(next.Segment))
@@ -227,7 +228,7 @@ func printNotes(w io.Writer, r *verdict.Result) {
 }
 
 // printWorse prints the verdict for a release that is worse, and a command that looks for the cause.
-func printWorse(w io.Writer, r *verdict.Result, bot string, next FollowUp) {
+func printWorse(w io.Writer, r *verdict.Result, bot string, next input.FollowUp) {
 	changes := r.KPIs
 	if i := slices.IndexFunc(r.Bots, func(b verdict.BotResult) bool { return b.Verdict == verdict.Worse }); i >= 0 {
 		changes = r.Bots[i].KPIs
@@ -246,7 +247,7 @@ func printWorse(w io.Writer, r *verdict.Result, bot string, next FollowUp) {
 }
 
 // printDoubt prints the verdict for a release that is in doubt, and a command that looks for the cause of the first doubt.
-func printDoubt(w io.Writer, r *verdict.Result, bot string, next FollowUp) {
+func printDoubt(w io.Writer, r *verdict.Result, bot string, next input.FollowUp) {
 	if r.MoreChatsMayHelp {
 		fmt.Fprintf(w, "Verdict: the release is in doubt. Investigate the doubts above, or try again after %s.\n",
 			cli.Plural(r.ChatsNeeded, "more chat"))
@@ -263,8 +264,8 @@ func printDoubt(w io.Writer, r *verdict.Result, bot string, next FollowUp) {
 	}
 }
 
-func printWhyCommand(w io.Writer, r *verdict.Result, bot, question string, next FollowUp) {
-	if IsSafeToPaste(question) { // the name can contain an evaluator or a currency
-		fmt.Fprintln(w, "To look for the cause, run:", next.Command(bot, "why", question, TimeFlag("from", r.Since)))
+func printWhyCommand(w io.Writer, r *verdict.Result, bot, question string, next input.FollowUp) {
+	if input.IsSafeToPaste(question) { // the name can contain an evaluator or a currency
+		fmt.Fprintln(w, "To look for the cause, run:", next.Command(bot, "why", question, input.TimeFlag("from", r.Since)))
 	}
 }

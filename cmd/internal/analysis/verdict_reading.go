@@ -7,6 +7,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -26,23 +27,23 @@ const (
 
 // judgeRelease reads the events and compares a release with its baseline. It can be called
 // repeatedly. If the release has no chats at all, the error wraps verdict.ErrNoChats.
-func judgeRelease(ctx context.Context, in *Events, o verdictOptions) (*verdict.Result, ReadResult, error) {
+func judgeRelease(ctx context.Context, in *input.Events, o verdictOptions) (*verdict.Result, input.ReadResult, error) {
 	part, found, err := locateRelease(ctx, in, o)
 	if err != nil {
-		return nil, ReadResult{}, err
+		return nil, input.ReadResult{}, err
 	}
 	r, read, err := readAndJudge(ctx, in, o, part)
 	// A bot with little traffic may have all of its earlier chats outside the ranges, so that it seems
 	// to have no history. An error is therefore confirmed with the whole stream.
 	if err != nil && found && !errors.Is(err, verdict.ErrNoChats) && ctx.Err() == nil {
-		return readAndJudge(ctx, in, o, ReadOptions{Extent: part.Extent})
+		return readAndJudge(ctx, in, o, input.ReadOptions{Extent: part.Extent})
 	}
 	return r, read, err
 }
 
 // locateRelease returns options that restrict the read of a large stream to the time since the release and its
 // baseline. It reports whether the stream is large and the time of the release is known.
-func locateRelease(ctx context.Context, in *Events, o verdictOptions) (part ReadOptions, found bool, err error) {
+func locateRelease(ctx context.Context, in *input.Events, o verdictOptions) (part input.ReadOptions, found bool, err error) {
 	source, extent, disconnect := in.OpenLargeStream(ctx, in.Budget)
 	part.Extent = extent
 	if source == nil {
@@ -89,7 +90,7 @@ func (o *verdictOptions) isChatOfNewRelease(f *session.Fact) bool {
 
 // findRelease returns the time of the latest custom event "release" in span or, if o names a new
 // version, of that version's first event. It returns the zero time if there is no such event.
-func findRelease(ctx context.Context, in *Events, source stream.Seeker, o verdictOptions, span timetext.TimeRange) (time.Time, error) {
+func findRelease(ctx context.Context, in *input.Events, source stream.Seeker, o verdictOptions, span timetext.TimeRange) (time.Time, error) {
 	var quiet time.Duration
 	if o.new != "" {
 		quiet = verdictHistory

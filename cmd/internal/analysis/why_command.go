@@ -13,6 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
@@ -29,9 +30,9 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 	link := cmd.Flag("chat-url", "URL template for opening a chat in your own chat viewer. If this flag is set, example "+
 		"chats are shown as links, with {chat} replaced by the chat ID.").PlaceHolder("URL").String()
 	maxEvents := addMaxEventsFlag(cmd)
-	flags := AddFlags(cmd, "warn", cli.AnalysisCommand{
+	flags := input.AddFlags(cmd, "warn", cli.AnalysisCommand{
 		From:    "Time at which the problem began. By default, the command looks for the time of the most significant change. " + report.TimeHelp,
-		To:      "End of the period to analyze. Defaults to now. " + ToHelp,
+		To:      "End of the period to analyze. Defaults to now. " + input.ToHelp,
 		Format:  "Output format: text or json. By default, the format follows the file extension of --output, or is text.",
 		Formats: []string{"text", "json"},
 		Segment: true,
@@ -45,7 +46,7 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		defer in.Close()
 		format := flags.Format(in.Log.WarnConfig)
-		span, err := ParseTimeRange(flags.From, "to", flags.To, in.Config.KPIs.Session.Location)
+		span, err := input.ParseTimeRange(flags.From, "to", flags.To, in.Config.KPIs.Session.Location)
 		if err != nil {
 			return 2, err
 		}

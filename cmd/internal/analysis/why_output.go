@@ -11,6 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
@@ -25,7 +26,7 @@ type whyResult struct {
 	link          string         // URL template in which {chat} stands for a chat ID; optional
 	zone          *time.Location
 	bot           string // the value of --bot
-	next          FollowUp
+	next          input.FollowUp
 	read          coverage
 	unknownReason string // set if the layout of a chat log dictates the KPI
 }
@@ -64,7 +65,7 @@ func (r *whyResult) writeText(out io.Writer) error {
 	if r.release != nil && !q.ServiceDesk {
 		step := fmt.Sprintf("The bot %s had a release at %s.", r.release.Bot, r.clock(r.release.At))
 		if r.Causes != nil && !r.fromRelease { // otherwise, verdict would only suggest this command again
-			step += " To check that release, run: " + r.next.Command(r.release.Bot, "verdict", TimeFlag("from", r.release.At))
+			step += " To check that release, run: " + r.next.Command(r.release.Bot, "verdict", input.TimeFlag("from", r.release.At))
 		}
 		steps = append(steps, step)
 	}
@@ -135,11 +136,11 @@ func (r *whyResult) segmentSteps() (steps []string) {
 			steps = append(steps, "Only segments were compared. To look for other causes, such as a topic, tool or model, run: "+
 				r.next.Command(r.bot, "why", r.question.KPI))
 		}
-		if v := c.Values; len(v) == 1 && v[0].Dimension == chats.Segment && c.Before.All > 0 && IsSafeToPaste(v[0].Name) {
+		if v := c.Values; len(v) == 1 && v[0].Dimension == chats.Segment && c.Before.All > 0 && input.IsSafeToPaste(v[0].Name) {
 			within := r.next
 			within.Segment = v[0].Name
 			steps = append(steps, fmt.Sprintf("To look for the cause within %s, run: %s", v,
-				within.Command(r.bot, "why", r.question.Name(), TimeFlag("from", r.Since))))
+				within.Command(r.bot, "why", r.question.Name(), input.TimeFlag("from", r.Since))))
 		}
 	}
 	if other := r.AlsoWorse; other != nil {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
@@ -36,14 +37,14 @@ func addMaxEventsFlag(cmd *kingpin.CmdClause) *uint64 {
 
 // casesRead is the result of readCases.
 type casesRead struct {
-	ReadResult
+	input.ReadResult
 	cases    *why.Cases
 	set      *collectors.Set // has fed the cases
 	coverage coverage
 }
 
 // readCases reads the events that a question needs.
-func readCases(ctx context.Context, in *Events, q *why.Question, scope whyScope) (casesRead, error) {
+func readCases(ctx context.Context, in *input.Events, q *why.Question, scope whyScope) (casesRead, error) {
 	request := lookback.Request{
 		From: scope.span.From, To: scope.span.To, IdleTimeout: q.IdleTimeout(), Zone: in.Config.KPIs.Session.Location,
 		Budget: cmp.Or(scope.maxEvents, in.Budget),
@@ -63,7 +64,7 @@ func readCases(ctx context.Context, in *Events, q *why.Question, scope whyScope)
 }
 
 // readSample reads as many events as the request allows.
-func readSample(ctx context.Context, in *Events, q *why.Question, scope whyScope, request lookback.Request) (casesRead, error) {
+func readSample(ctx context.Context, in *input.Events, q *why.Question, scope whyScope, request lookback.Request) (casesRead, error) {
 	sample, err := chooseSample(ctx, in, request)
 	if err != nil {
 		return casesRead{}, err
@@ -75,7 +76,7 @@ func readSample(ctx context.Context, in *Events, q *why.Question, scope whyScope
 	cases.Segment = scope.segment
 	cases.Periods = sample.Periods
 	cases.Until = scope.span.To
-	part := ReadOptions{Extent: sample.extent}
+	part := input.ReadOptions{Extent: sample.extent}
 	part.Ranges = sample.Ranges
 	read, err := in.Read(ctx, set, part)
 	if err != nil {
@@ -87,7 +88,7 @@ func readSample(ctx context.Context, in *Events, q *why.Question, scope whyScope
 }
 
 // chooseSample returns the part of the stream to read, which is empty if all events are to be read.
-func chooseSample(ctx context.Context, in *Events, r lookback.Request) (c coverage, err error) {
+func chooseSample(ctx context.Context, in *input.Events, r lookback.Request) (c coverage, err error) {
 	source, extent, disconnect := in.OpenLargeStream(ctx, r.Budget)
 	c.extent = extent
 	if source == nil {

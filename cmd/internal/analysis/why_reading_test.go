@@ -9,7 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -42,7 +44,7 @@ func TestPartialReadFindsTheSameCasesInItsPeriods(t *testing.T) {
 			whole, wholeSet := why.New(q, in.Config.KPIs)
 			whole.Periods = read.coverage.Periods
 			whole.Until = c.span.To
-			_, err = in.Read(t.Context(), wholeSet, ReadOptions{})
+			_, err = in.Read(t.Context(), wholeSet, input.ReadOptions{})
 			require.NoError(t, err)
 			from := read.coverage.Periods[len(read.coverage.Periods)-1].From
 			got, want := read.cases.Explain(from, simulatedEnd), whole.Explain(from, simulatedEnd)
@@ -128,4 +130,16 @@ func TestWhyFindsMissingChatsInALargeStream(t *testing.T) {
 		require.NoError(t, err)
 		require.Contains(t, out, `Likely cause: bot "shop"`)
 	}
+}
+
+// sumCounter returns the sum of all series of a counter.
+func sumCounter(set *collectors.Set, counter *metric.Def) (n float64) {
+	for _, f := range set.Families() {
+		if s, ok := f.(metric.Scalars); ok && f.Def() == counter {
+			for _, v := range s.Read(nil, 0) {
+				n += v
+			}
+		}
+	}
+	return n
 }

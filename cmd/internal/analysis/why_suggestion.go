@@ -6,6 +6,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -30,7 +31,7 @@ func SuggestChats(flags []string) report.ChatsCommand {
 
 // scopedCommand returns a command line for a bot, a channel and a time range, or "" if a name is not safe to paste.
 func scopedCommand(flags []string, of report.Pair, span timetext.TimeRange, args ...string) string {
-	if !IsSafeToPaste(of.Bot) || !IsSafeToPaste(of.Channel) {
+	if !input.IsSafeToPaste(of.Bot) || !input.IsSafeToPaste(of.Channel) {
 		return ""
 	}
 	var scope []string
@@ -38,22 +39,22 @@ func scopedCommand(flags []string, of report.Pair, span timetext.TimeRange, args
 		scope = append(scope, "--channel="+cli.ShellQuote(of.Channel))
 	}
 	if !span.From.IsZero() {
-		scope = append(scope, TimeFlag("from", span.From))
+		scope = append(scope, input.TimeFlag("from", span.From))
 	}
-	scope = append(scope, TimeFlag("to", span.To))
-	next := FollowUp{Program: "bot-exporter", Flags: slices.Concat(scope, flags)}
+	scope = append(scope, input.TimeFlag("to", span.To))
+	next := input.FollowUp{Program: "bot-exporter", Flags: slices.Concat(scope, flags)}
 	return next.Command(of.Bot, args...)
 }
 
 // suggestCommands adds the suggested commands to a report of the input. Standard input gets none, because it cannot be read again.
-func suggestCommands(r *report.Report, f *Flags, in *Events) {
+func suggestCommands(r *report.Report, f *input.Flags, in *input.Events) {
 	if file, _ := f.File(); file == "-" { // NewEvents has reported the error
 		return
 	}
 	isScope := func(flag string) bool {
 		return strings.HasPrefix(flag, "--to=") || strings.HasPrefix(flag, "--channel=")
 	}
-	flags := slices.DeleteFunc(f.NewFollowUp(in, ReadResult{}).Flags, isScope)
+	flags := slices.DeleteFunc(f.NewFollowUp(in, input.ReadResult{}).Flags, isScope)
 	r.Why = SuggestWhy(flags)
 	r.Chats = SuggestChats(flags)
 }

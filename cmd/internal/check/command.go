@@ -13,10 +13,10 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check/emptypanels"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check/explain"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/eventfile"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
@@ -85,7 +85,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		c := &checker{Linter: lint.New(cfg.Events), traces: explainer, patternCounts: map[string]int{}, strict: *strict,
 			kpis: cfg.KPIs, filter: eventFilter{bot: flags.Bot, channel: flags.Channel}}
 		var spanErr error
-		c.filter.span, spanErr = analysis.ParseTimeRange(flags.From, "to", flags.To, cfg.KPIs.Session.Location)
+		c.filter.span, spanErr = input.ParseTimeRange(flags.From, "to", flags.To, cfg.KPIs.Session.Location)
 		_, err = inputfile.ChatLogOptions(flags, "", cfg.KPIs.Session.Location) // Invalid flags are an error with --nats, too.
 		if err = errors.Join(err, spanErr); err != nil {
 			return 2, err

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
@@ -74,7 +75,7 @@ func (s *streamReader) events(cancel context.CancelCauseFunc, o count.StreamOpti
 }
 
 // isReadFailure reports whether an error from the Run function of a source means that the stream was not read.
-func isReadFailure(err error) bool { return err != nil && !errors.Is(err, analysis.ErrNoValidEvents) }
+func isReadFailure(err error) bool { return err != nil && !errors.Is(err, input.ErrNoValidEvents) }
 
 // replay calculates a report from all events in the stream.
 func (s *streamReader) replay(ctx context.Context, o report.Options, progress func(done, all uint64)) (*report.Report, error) {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 )
@@ -28,7 +28,7 @@ func TestReplayReadsTheSameSubjectsButNeverCreatesTheStream(t *testing.T) {
 
 func TestStreamWithoutValidEventsIsNoReadFailure(t *testing.T) {
 	assert.False(t, isReadFailure(nil))
-	assert.False(t, isReadFailure(fmt.Errorf("stream: %w", analysis.ErrNoValidEvents)))
+	assert.False(t, isReadFailure(fmt.Errorf("stream: %w", input.ErrNoValidEvents)))
 	assert.True(t, isReadFailure(io.EOF))
 }
 

@@ -1,4 +1,6 @@
-package analysis
+// Package input selects and reads the historical events for the analysis commands, from a file or from the stream. Its
+// subdirectories parse event files and chat logs, and apply the events to the collectors.
+package input
 
 import (
 	"context"
