@@ -146,7 +146,7 @@ generate: licenses ## Regenerate the shipped and embedded files; never changes t
 
 .PHONY: missing
 missing: $(TOOLS)/promtool ## List the places that a new field, metric or alert must still be added to
-	SLOW_TESTS=1 PROMTOOL=$< $(GO) test -short -run '^TestEvery' ./collectors/... ./dashboards/... ./cmd/internal/analysis ./exporter/simulate ./deploy/bridges ./deploy/deploytest
+	SLOW_TESTS=1 PROMTOOL=$< $(GO) test -short -run '^TestEvery' ./collectors/... ./dashboards/... ./cmd/internal/analysis/why ./exporter/simulate ./deploy/bridges ./deploy/deploytest
 
 # MUTATED restricts the run to some paths. For MUTANT_FLAGS, see .tools/mutants/main.go.
 .PHONY: mutants

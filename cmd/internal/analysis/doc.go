@@ -1,8 +1,9 @@
-// Package analysis implements the offline commands of bot-exporter: replay, backfill, report,
-// chats, why and verdict. They read historical events from a file or from the start of the stream,
-// and never change an exporter's state. This package handles flags, input and output, and most of
-// the computation is in its subdirectories.
+// Package analysis has one subdirectory for each offline command of bot-exporter: backfill, chats, replay, reportcmd (the command
+// report), verdict and why. Start with command.go in each. The commands read historical events through package input, and never
+// change an exporter's state. The commands why and verdict also share the packages chats, lookback and rejections.
 //
 // The results must agree with the metrics of a running exporter, so the commands apply events with
 // the same collectors and can adopt the settings from the exporter's checkpoint.
+//
+// This package has no code of its own. Its tests run all commands and compare the output with the transcripts in testdata.
 package analysis

@@ -13,7 +13,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/reportcmd"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
@@ -94,22 +96,22 @@ func TestReportWhyAndVerdictFindTheDemoStory(t *testing.T) {
 			}
 			day := func(n int) string { return story.release.At.AddDate(0, 0, n).Format(time.DateOnly) }
 
-			lastWeek := run(analysis.ReportCommand, 0, "--from="+day(-3), "--to="+day(3))
+			lastWeek := run(reportcmd.Command, 0, "--from="+day(-3), "--to="+day(3))
 			require.Regexp(t, `lower than in the other segments for\s+`+demoProblemSegment+`\s+\([^)]*\)\.`, lastWeek)
 			_, worse, _ := strings.Cut(lastWeek, "SIGNIFICANTLY WORSE")
 			worse, _, _ = strings.Cut(worse, "\n\n")
 			for _, kpi := range []string{"shop: Containment rate", "shop: Tool error rate", "bank: LLM error rate"} {
 				require.Contains(t, worse, kpi)
 			}
-			why := run(analysis.WhyCommand, 0, append(story.releaseFlags(), "Containment rate")...)
-			require.Regexp(t, `Likely cause: [^\n]*(?i:order)`, why)
-			require.Contains(t, why, fmt.Sprintf("The bot shop had a release at %s 20:00", day(0)))
-			verdict := run(analysis.VerdictCommand, 3, story.releaseFlags()...)
-			require.Contains(t, verdict, "since "+story.release.At.UTC().Format(time.RFC3339))
-			require.Regexp(t, `Containment rate .* worse\n`, verdict)
+			cause := run(why.Command, 0, append(story.releaseFlags(), "Containment rate")...)
+			require.Regexp(t, `Likely cause: [^\n]*(?i:order)`, cause)
+			require.Contains(t, cause, fmt.Sprintf("The bot shop had a release at %s 20:00", day(0)))
+			judgment := run(verdict.Command, 3, story.releaseFlags()...)
+			require.Contains(t, judgment, "since "+story.release.At.UTC().Format(time.RFC3339))
+			require.Regexp(t, `Containment rate .* worse\n`, judgment)
 
 			// The output of why suggests a verdict command without --to.
-			require.Regexp(t, `Containment rate .* worse\n`, run(analysis.VerdictCommand, 3, "--bot=shop"))
+			require.Regexp(t, `Containment rate .* worse\n`, run(verdict.Command, 3, "--bot=shop"))
 		})
 	}
 }

@@ -10,7 +10,7 @@ import (
 	v1 "github.com/prometheus/client_golang/api/prometheus/v1"
 	"github.com/prometheus/common/model"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/reportcmd"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
@@ -20,13 +20,13 @@ import (
 // reportFlags configure /report.
 type reportFlags struct {
 	enabled    bool
-	prometheus *analysis.PrometheusFlags
+	prometheus *reportcmd.PrometheusFlags
 }
 
 func addReportFlags(c cli.FlagSet) *reportFlags {
 	f := &reportFlags{}
 	c.Flag("web.report", "Serve the KPI report at /report. Use --no-web.report to disable the page.").Default("true").BoolVar(&f.enabled)
-	f.prometheus = analysis.AddPrometheusFlags(c, "URL of the Prometheus server from which /report reads the KPIs, such as "+
+	f.prometheus = reportcmd.AddPrometheusFlags(c, "URL of the Prometheus server from which /report reads the KPIs, such as "+
 		"http://prometheus:9090. By default, /report reads the history that the exporter keeps under --storage.path.")
 	return f
 }
@@ -59,8 +59,8 @@ func (d *daemon) reportConfig(eng *engine.Engine, store engine.Store) (web.Repor
 	session := eng.ConfiguredSettings().KPIs.Session
 	c := web.ReportConfig{Zone: session.Location, Windows: session.Windows, Log: d.log.Logger}
 	flags := slices.Concat(d.webOptions.ConnectionFlags, d.webOptions.SettingFlags, cli.LegacySettingFlags(d.storagePath))
-	c.Why = analysis.SuggestWhy(flags)
-	c.Chats = analysis.SuggestChats(flags)
+	c.Why = reportcmd.SuggestWhy(flags)
+	c.Chats = reportcmd.SuggestChats(flags)
 	if source := d.report.prometheusSource(d.log.WarnConfig); source != nil {
 		c.Make = prometheusReports{source}.make
 		return c, nil

@@ -7,7 +7,7 @@ import (
 	"runtime/metrics"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/reportcmd"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -53,7 +53,7 @@ func (d *daemon) newStreamReader(eng *engine.Engine) *streamReader {
 }
 
 func (s *streamReader) extent(ctx context.Context) (stream.Extent, error) {
-	return analysis.StreamExtent(ctx, s.nats, s.source)
+	return reportcmd.StreamExtent(ctx, s.nats, s.source)
 }
 
 // events returns the stream as a source that leaves time and memory for the engine. It calls cancel if memory runs
@@ -71,7 +71,7 @@ func (s *streamReader) events(cancel context.CancelCauseFunc, o count.StreamOpti
 		runtime.Gosched() // Let counting and scrapes run.
 		resumed = time.Now()
 	}
-	return analysis.StreamSource(s.engine.ConfiguredSettings(), s.nats, s.source, o)
+	return reportcmd.StreamSource(s.engine.ConfiguredSettings(), s.nats, s.source, o)
 }
 
 // isReadFailure reports whether an error from the Run function of a source means that the stream was not read.

@@ -2,7 +2,7 @@
 // chat starts and ends, with the exporter's own timeouts, and the tallies of package collectors decide what is counted. The sums
 // over all records therefore equal the metrics.
 //
-// The package handles chat IDs, which must never appear in logs or metrics.
+// The chats command (command.go) writes the records as a table. The package handles chat IDs, which must never appear in logs or metrics.
 package chats
 
 import (

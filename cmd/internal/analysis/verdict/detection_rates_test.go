@@ -259,7 +259,7 @@ func TestShortBaselineDoesNotApproveAClearDrop(t *testing.T) {
 
 func TestCanaryThatGetsOnlyTheDifficultChannelIsApprovedIfThatIsDueToRouting(t *testing.T) {
 	testutil.Slow(t)
-	s, easy, hard := newStream(), healthy(), healthy()
+	s, easy, hard := newScenario(), healthy(), healthy()
 	hard.channel, hard.handover, hard.chats = "voice", 0.5, 1500
 	s.add(0, easy)
 	s.add(0, hard)

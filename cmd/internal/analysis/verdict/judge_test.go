@@ -53,25 +53,25 @@ type message struct {
 	reject *event.Reject
 }
 
-// stream generates the events of simulated releases.
-type stream struct {
+// scenario generates the events of simulated releases.
+type scenario struct {
 	*rand.Rand
 	messages []message
 	chats    int
 }
 
-func newStream() *stream { return &stream{Rand: rand.New(rand.NewPCG(1, 2))} }
+func newScenario() *scenario { return &scenario{Rand: rand.New(rand.NewPCG(1, 2))} }
 
-func (s *stream) chance(p float64) bool { return s.Float64() < p }
+func (s *scenario) chance(p float64) bool { return s.Float64() < p }
 
-func (s *stream) add(daysEarlier int, b behavior) {
+func (s *scenario) add(daysEarlier int, b behavior) {
 	s.messages = slices.Grow(s.messages, b.chats*(2+5*b.turns))
 	for i := range b.chats {
 		s.chat(releaseTime.AddDate(0, 0, -daysEarlier).Add(b.hours/time.Duration(b.chats)*time.Duration(i)), &b)
 	}
 }
 
-func (s *stream) chat(at time.Time, first *behavior) {
+func (s *scenario) chat(at time.Time, first *behavior) {
 	s.chats++
 	id, b := strconv.Itoa(s.chats), first
 	emit := func(e event.Event) {
@@ -138,7 +138,7 @@ func (s *stream) chat(at time.Time, first *behavior) {
 	}
 }
 
-func (s *stream) judge(t *testing.T, oldRelease, newRelease string, tolerances Tolerances) *Result {
+func (s *scenario) judge(t *testing.T, oldRelease, newRelease string, tolerances Tolerances) *Result {
 	t.Helper()
 	c, set := NewCollector(collectors.Defaults(), oldRelease, newRelease)
 	applyInOrder(set, s.messages)
@@ -154,7 +154,7 @@ func (s *stream) judge(t *testing.T, oldRelease, newRelease string, tolerances T
 // deployments holds the two ways to compare a release with a healthy predecessor.
 var deployments = map[string]func(t *testing.T, old, now behavior, tolerances Tolerances) *Result{
 	"canary": func(t *testing.T, old, now behavior, tolerances Tolerances) *Result {
-		s := newStream()
+		s := newScenario()
 		now.source = "/v2"
 		s.add(1, old)
 		s.add(0, old)
@@ -162,7 +162,7 @@ var deployments = map[string]func(t *testing.T, old, now behavior, tolerances To
 		return s.judge(t, "/v1", "/v2", tolerances)
 	},
 	"periods": func(t *testing.T, old, now behavior, tolerances Tolerances) *Result {
-		s := newStream()
+		s := newScenario()
 		for days := 3; days > 0; days-- {
 			s.add(days, old)
 		}
@@ -291,7 +291,7 @@ func TestVerdictsOnReleases(t *testing.T) {
 
 func TestReleaseThatJustStoppedReplyingIsNotApproved(t *testing.T) {
 	testutil.Slow(t)
-	s, b := newStream(), healthy()
+	s, b := newScenario(), healthy()
 	b.chats = 3000
 	s.add(0, b)
 	b.source = "/v2"
@@ -317,7 +317,7 @@ func TestTolerancesAllowASlowerAndCostlierRelease(t *testing.T) {
 func TestCanaryWithoutSessionAffinity(t *testing.T) {
 	testutil.Slow(t)
 	for lost, want := range map[float64]string{0.1: MayStay, 0.9: Worse} {
-		s, old, canary := newStream(), healthy(), healthy()
+		s, old, canary := newScenario(), healthy(), healthy()
 		old.chats, old.turns, old.lost, old.other = 4000, 4, 0.1, &canary
 		canary.source, canary.lost = "/v2", lost
 		s.add(0, old)
@@ -334,7 +334,7 @@ func TestEachBotIsJudgedSeparately(t *testing.T) {
 		handover       float64
 		small, overall string
 	}{{100, 0.6, Worse, Worse}, {8, 0.1, TooFewChats, MayStay}} {
-		s, large, small := newStream(), healthy(), healthy()
+		s, large, small := newScenario(), healthy(), healthy()
 		large.chats, small.bot, small.chats = 3000, "bank", c.chats
 		s.add(0, large)
 		s.add(0, small)

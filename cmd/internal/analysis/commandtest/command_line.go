@@ -1,0 +1,88 @@
+// Package commandtest provides example events for the tests of the analysis commands, and runs the commands on them.
+package commandtest
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/alecthomas/kingpin/v2"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+)
+
+// Register adds a command to an application, and returns the name of the command and the function that runs it.
+type Register = func(*kingpin.Application) (string, cli.Command)
+
+var logNoise = regexp.MustCompile(`time=\S+ (level=\S+) source=\S+`)
+
+// RunLine runs a command line, in which + stands for a space within an argument. It returns the output, the lines of standard
+// error after "!", and the exit code. The line may end with "< FILE", and then with "| grep REGEXP" to filter the output.
+func RunLine(t *testing.T, register Register, line string) string {
+	t.Helper()
+	line, pattern, _ := strings.Cut(line, " | grep ")
+	line, file, _ := strings.Cut(line, " < ")
+	var stdin []byte
+	if file != "" {
+		var err error
+		stdin, err = os.ReadFile(file)
+		require.NoError(t, err)
+	}
+	args := strings.Fields(line)
+	for i := range args {
+		args[i] = strings.ReplaceAll(args[i], "+", " ")
+	}
+	app := kingpin.New("bot-exporter", "")
+	_, command := register(app)
+	_, err := app.Parse(args)
+	require.NoError(t, err, line)
+	var stdout, stderr, text strings.Builder
+	code, err := command(t.Context(), cli.Stdio{In: bytes.NewReader(stdin), Out: &stdout, Err: &stderr})
+	filter := regexp.MustCompile(pattern)
+	for printed := range strings.Lines(strings.ReplaceAll(stdout.String(), "\r", "")) {
+		if filter.MatchString(printed) {
+			text.WriteString(printed)
+		}
+	}
+	for printed := range strings.Lines(logNoise.ReplaceAllString(stderr.String(), "$1")) {
+		text.WriteString("! " + printed)
+	}
+	if errors.As(err, new(cli.UnreadableError)) {
+		code = 2 // as in package main
+	}
+	if err != nil {
+		fmt.Fprintf(&text, "exit code %d: %v\n", max(code, 1), err)
+	} else if code != 0 {
+		fmt.Fprintf(&text, "exit code %d\n", code)
+	}
+	dir, err := os.Getwd()
+	require.NoError(t, err)
+	return strings.NewReplacer(cli.SuggestedProgram(), "bot-exporter", dir, "DIR").Replace(text.String())
+}
+
+// NewInput returns the input that the flags select.
+func NewInput(t *testing.T, args ...string) *input.Events {
+	t.Helper()
+	app := kingpin.New("test", "")
+	flags := input.AddFlags(app.Command("read", ""), "warn", cli.AnalysisCommand{})
+	_, err := app.Parse(append([]string{"read"}, args...))
+	require.NoError(t, err)
+	in, err := flags.NewEvents(cli.Stdio{Err: io.Discard}, "test")
+	require.NoError(t, err)
+	return in
+}
+
+// InputWithBudget is like NewInput, but a stream is large above the given size.
+func InputWithBudget(t *testing.T, budget uint64, args ...string) *input.Events {
+	t.Helper()
+	in := NewInput(t, args...)
+	in.Budget = budget
+	return in
+}

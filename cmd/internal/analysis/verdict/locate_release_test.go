@@ -1,0 +1,68 @@
+package verdict
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
+)
+
+func TestVerdictReadsOnlyTheReleaseAndItsBaseline(t *testing.T) {
+	url := "--nats.url=" + commandtest.ServeEvents(t, commandtest.ReleaseEvents()).URL()
+	for name, c := range map[string]struct {
+		options options
+		found   bool
+		want    string // the last two ranges
+	}{
+		"latest release":        {options{}, true, "01 07:00-01 12:48 02 07:00-end"},
+		"release of one bot":    {options{bot: "bank", to: december(2, 11, 30)}, true, "30 10:00-30 12:30 01 10:00-02 12:30"},
+		"other bot's release":   {options{bot: "shop", to: december(2, 11, 30)}, false, "30 10:30-30 12:30 01 10:30-02 12:30"},
+		"release exactly at to": {options{to: december(3, 8, 0)}, true, "01 07:00-01 09:00 02 07:00-03 09:00"},
+		"given time":            {options{from: december(3, 10, 0), to: december(9, 0, 0)}, true, "01 09:00-01 12:48 02 09:00-end"},
+		"time after the end":    {options{from: december(9, 0, 0)}, true, "01 10:48-01 12:48 02 10:48-end"},
+		"canary":                {options{old: "/v1", new: "/v2", channel: "web"}, true, "02 07:02-end"},
+		"canary elsewhere":      {options{old: "/v1", new: "/v2", channel: "sms"}, false, "02 10:48-end"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			part, found, err := locateRelease(t.Context(), commandtest.InputWithBudget(t, 723, url), c.options)
+			require.NoError(t, err)
+			require.Equal(t, c.found, found)
+			require.EqualValues(t, 724, part.Extent.Messages)
+			var got []string
+			for _, r := range part.Ranges[max(0, len(part.Ranges)-2):] {
+				to := "end"
+				if !r.To.IsZero() {
+					to = r.To.UTC().Format("02 15:04")
+				}
+				got = append(got, r.From.UTC().Format("02 15:04-")+to)
+			}
+			require.Equal(t, c.want, strings.Join(got, " "))
+		})
+	}
+	part, _, err := locateRelease(t.Context(), commandtest.InputWithBudget(t, 724, url), options{})
+	require.NoError(t, err)
+	require.Empty(t, part.Ranges, "a stream that fits the budget is read whole")
+
+	_, read, err := judgeRelease(t.Context(), commandtest.InputWithBudget(t, 100, url), options{from: december(3, 11, 0)})
+	require.NoError(t, err)
+	require.Empty(t, read.Warnings, "the invalid event is outside the compared hours")
+	require.EqualValues(t, 724, read.StreamSize)
+}
+
+func TestNewReleaseIsRecognizedByItsVersion(t *testing.T) {
+	fact := &session.Fact{Event: &event.Event{Version: "2"}, Session: 1}
+	require.True(t, (&options{new: "2"}).isChatOfNewRelease(fact))
+	require.False(t, (&options{old: "2", new: "3"}).isChatOfNewRelease(fact))
+}
+
+func TestSampleIsExtendedForARareBot(t *testing.T) {
+	events := commandtest.TurnLines(december(1, 3, 0), "/v1 rare app a", `,"segment":"acme"`, "") + commandtest.ReleaseEvents()
+	in := commandtest.InputWithBudget(t, 300, "--nats.url="+commandtest.ServeEvents(t, events).URL())
+	_, _, err := judgeRelease(t.Context(), in, options{bot: "rare", from: december(3, 10, 0)})
+	require.NotErrorIs(t, err, chats.ErrNoMatch, "verdict must find the bot outside the compared hours")
+}

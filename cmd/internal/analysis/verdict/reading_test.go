@@ -1,0 +1,70 @@
+package verdict
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+)
+
+func TestVerdictIsTheSameFromPartsOfALargeStream(t *testing.T) {
+	ago := func(hours int) time.Time { return commandtest.SimulatedEnd.Add(-time.Duration(hours) * time.Hour) }
+	releases := []simulate.BadRelease{
+		{Bot: "bank", Tool: "cards", At: ago(32), Rollback: ago(20)}, {Bot: "shop", Tool: "orders", At: ago(6), Rollback: ago(-1)},
+	}
+	nats := commandtest.StoreSimulated(t, simulate.Config{BadReleases: releases}, func(at time.Time, e *event.Event) {
+		if e.Source = "/old"; at.After(ago(9)) && e.Chat != "" && e.Chat[len(e.Chat)-1]%2 == 0 {
+			e.Source = "/new"
+		}
+	})
+	for name, c := range map[string]struct {
+		options
+		since time.Time
+	}{
+		"latest release":     {since: ago(6)},
+		"release of one bot": {options{bot: "bank", to: ago(26)}, ago(32)},
+		"given time":         {options{from: ago(4)}, ago(4)},
+		"canary":             {options{old: "/old", new: "/new"}, ago(9)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			in := commandtest.InputWithBudget(t, 1000, nats...)
+			got, _, err := judgeRelease(t.Context(), in, c.options)
+			require.NoError(t, err)
+			require.WithinDuration(t, c.since, got.Since, 30*time.Minute)
+			part, _, err := locateRelease(t.Context(), in, c.options)
+			require.NoError(t, err)
+			require.NotEmpty(t, part.Ranges)
+			for _, r := range part.Ranges {
+				require.False(t, r.From.Before(ago(65)) && (r.To.IsZero() || r.To.After(ago(65))), "the range %s has hours that are not needed", r)
+			}
+			require.Equal(t, c.to.IsZero(), part.Ranges[len(part.Ranges)-1].To.IsZero(), "reading must stop after --to")
+
+			want, _, err := judgeRelease(t.Context(), commandtest.NewInput(t, nats...), c.options)
+			require.NoError(t, err)
+			require.Positive(t, want.Old)
+			require.Equal(t, []any{want.Since, want.Verdict, want.Old, want.New, want.BaselineDays},
+				[]any{got.Since, got.Verdict, got.Old, got.New, got.BaselineDays})
+		})
+	}
+
+	in := commandtest.InputWithBudget(t, 1000, nats...)
+	_, _, err := judgeRelease(t.Context(), in, options{old: "/old", new: "/missing"})
+	require.ErrorIs(t, err, ErrNoChats)
+	_, _, err = judgeRelease(t.Context(), in, options{to: ago(40)})
+	require.ErrorContains(t, err, `there is no custom event named "release"`)
+}
+
+func TestVerdictFindsTheHistoryOfABotThatWasQuietInTheComparedHours(t *testing.T) {
+	nats := commandtest.StoreSimulated(t, simulate.Config{NoAI: true}, func(at time.Time, e *event.Event) {
+		if at.Hour() == 3 || commandtest.SimulatedEnd.Sub(at) < time.Hour {
+			e.Bot = "rare"
+		}
+	})
+	r, _, err := judgeRelease(t.Context(), commandtest.InputWithBudget(t, 1000, nats...), options{bot: "rare", from: commandtest.SimulatedEnd.Add(-time.Hour)})
+	require.NoError(t, err)
+	require.Equal(t, TooFewChats, r.Verdict)
+}

@@ -1,0 +1,256 @@
+package why
+
+import (
+	"fmt"
+	"io"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
+
+// result holds everything that the why command prints.
+type result struct {
+	Answer
+	question      *Question
+	release       *chats.Release // release near the time of the change; nil if there is none
+	fromRelease   bool           // --from is the time of that release, as in the command that verdict suggests
+	excludedAfter time.Time      // chats that were active after this time have no outcome yet; zero if none is left out
+	excludedChats int            // the number of those chats
+	link          string         // URL template in which {chat} stands for a chat ID; optional
+	zone          *time.Location
+	bot           string // the value of --bot
+	next          input.FollowUp
+	read          coverage
+	unknownReason string // set if the layout of a chat log dictates the KPI
+}
+
+// writeText prints the result for human readers.
+func (r *result) writeText(out io.Writer) error {
+	if r.unknownReason != "" {
+		_, err := fmt.Fprintln(out, "This KPI is unknown, because", r.unknownReason)
+		return err
+	}
+	q := r.question
+	if r.excludedChats > 0 {
+		fmt.Fprintf(out, "This answer leaves out %s with activity after %s, because the outcome is not known yet.\n",
+			cli.Plural(r.excludedChats, "chat"), r.clock(r.excludedAfter))
+	}
+	if r.next.Segment != "" {
+		fmt.Fprintf(out, "Only the chats of the segment \"%s\" were analyzed.\n", printable(r.next.Segment))
+	}
+	r.writeRates(out)
+	if r.SideBySide {
+		fmt.Fprintln(out, "The releases that ran at the same time were compared with each other.")
+	}
+	if other := r.OtherRate; other != nil {
+		all := other.Overall
+		fmt.Fprintf(out, "Overall, %s.\n", other.Question.Describe(all.Percent(), countCases(all.All, other.Question.Cases)))
+	}
+	if r.MayBeOlder {
+		fmt.Fprintln(out, "The problem may have begun earlier, because only part of the stream was read. To read more, set --from.")
+	}
+	if rise := r.Rejections; rise != nil {
+		fmt.Fprintf(out, "This answer may be wrong, because %.1f%% of all events were rejected since %s, compared with %.1f%% before. "+
+			"To see why, run: %s\n", rise.Now.Percent(), r.clock(rise.Since), rise.Before.Percent(), r.next.Check)
+	}
+	r.writeWeighting(out)
+	steps := r.segmentSteps()
+	if r.release != nil && !q.ServiceDesk {
+		step := fmt.Sprintf("The bot %s had a release at %s.", r.release.Bot, r.clock(r.release.At))
+		if r.Causes != nil && !r.fromRelease { // otherwise, verdict would only suggest this command again
+			step += " To check that release, run: " + r.next.Command(r.release.Bot, "verdict", input.TimeFlag("from", r.release.At))
+		}
+		steps = append(steps, step)
+	}
+	err := printAnswer(out, q, r.Answer, advice{steps, r.next.Segment != "", r.examinedOnlySegments()}, r.link)
+	if err != nil {
+		return err
+	}
+	return r.read.writeText(out, r.Since)
+}
+
+func (r *result) clock(t time.Time) string { return t.In(r.zone).Format(timeLayout(t)) }
+
+// period returns a phrase such as "09:00 to 15:00". Both times have a date if the first needs it.
+func (r *result) period(from, to time.Time) string {
+	return r.clock(from) + " to " + to.In(r.zone).Format(timeLayout(from))
+}
+
+// writeRates prints the period of the problem, and the rates during, before and after it.
+func (r *result) writeRates(out io.Writer) {
+	rate := func(s Share) string {
+		return printable(r.question.Describe(s.Percent(), countCases(s.All, r.question.Cases)))
+	}
+	switch {
+	case r.Since.IsZero():
+		fmt.Fprintf(out, "Overall, %s.\n", rate(r.Overall))
+	case r.Ended.IsZero():
+		fmt.Fprintf(out, "Since %s, %s%s\n", r.clock(r.Since), rate(r.Now), comparedWith(r.Before))
+	default:
+		fmt.Fprintf(out, "From %s, %s%s\n", r.period(r.Since, r.Ended), rate(r.Now), comparedWith(r.Before))
+		fmt.Fprintf(out, "The problem has ended. Afterward, %s.\n", rate(r.After))
+	}
+	r.writeOutages(out)
+}
+
+func (r *result) writeOutages(out io.Writer) {
+	periods := r.OutagePeriods()
+	if periods == nil {
+		return
+	}
+	last := periods[len(periods)-1]
+	when := r.period(last.From, last.To)
+	if len(periods) == 1 {
+		fmt.Fprintf(out, "The comparison leaves out the period from %s, which had a much higher rate than usual.\n", when)
+		return
+	}
+	fmt.Fprintf(out, "The comparison leaves out %d earlier periods with a much higher rate than usual. The last was from %s.\n",
+		len(periods), when)
+}
+
+// writeWeighting says so if the low weight of very active users changes the rate noticeably.
+func (r *result) writeWeighting(out io.Writer) {
+	if r.Weighted != nil {
+		fmt.Fprintf(out, "The search for causes gives very active users less weight, which changes this rate to %.0f%%.\n", *r.Weighted)
+	}
+}
+
+// examinedOnlySegments reports whether the task was to find the segment that an alert is about.
+func (r *result) examinedOnlySegments() bool {
+	return r.question.AboutSegment && r.next.Segment == ""
+}
+
+// segmentSteps returns a sentence with a command for each segment that is a cause and has a past, for a rise that no segment explains,
+// and for the alert's other rate if that rate also got worse.
+func (r *result) segmentSteps() (steps []string) {
+	for i := range r.Causes {
+		c := &r.Causes[i]
+		if c.Values == nil && r.examinedOnlySegments() {
+			steps = append(steps, "Only segments were compared. To look for other causes, such as a topic, tool or model, run: "+
+				r.next.Command(r.bot, "why", r.question.KPI))
+		}
+		if v := c.Values; len(v) == 1 && v[0].Dimension == chats.Segment && c.Before.All > 0 && input.IsSafeToPaste(v[0].Name) {
+			within := r.next
+			within.Segment = v[0].Name
+			steps = append(steps, fmt.Sprintf("To look for the cause within %s, run: %s", v,
+				within.Command(r.bot, "why", r.question.Name(), input.TimeFlag("from", r.Since))))
+		}
+	}
+	if other := r.AlsoWorse; other != nil {
+		steps = append(steps, fmt.Sprintf("The %s also got worse. To look for the cause, run: %s",
+			strings.ToLower(other.KPI), r.next.Command(r.bot, "why", other.KPI)))
+	}
+	return steps
+}
+
+func chatURL(template, id string) string {
+	return strings.ReplaceAll(template, "{chat}", url.QueryEscape(id))
+}
+
+// timeLayout returns the layout for printing t. It omits the date if t is at most 12 hours ago.
+func timeLayout(t time.Time) string {
+	if time.Since(t) > 12*time.Hour {
+		return "2006-01-02 15:04 MST"
+	}
+	return "15:04"
+}
+
+// advice holds what printAnswer needs to suggest the next steps, in addition to the answer.
+type advice struct {
+	steps      []string // sentences that end with a command to run
+	oneSegment bool     // the answer covers only one segment
+	// onlySegments is set if segments were the only possible cause, so that no other cause has been ruled out.
+	onlySegments bool
+}
+
+// printAnswer prints the causes that the why command found and suggests what to do next. The link
+// argument is an optional URL template in which {chat} stands for a chat ID.
+func printAnswer(out io.Writer, question *Question, a Answer, next advice, link string) error {
+	var lines []string
+	addExamples := func(label string, ids []string) {
+		list := slices.Clone(ids)
+		for i, id := range list {
+			if link != "" {
+				list[i] = chatURL(link, id)
+			}
+		}
+		if len(list) > 0 {
+			lines = append(lines, label+strings.Join(list, " and "))
+		}
+	}
+	widespread := false
+	for i := range a.Causes {
+		c := &a.Causes[i]
+		widespread = widespread || c.Values == nil
+		lines = append(append(lines, ""), describeCause(question, c, next.onlySegments)...)
+		addExamples("  Example chats: ", c.Chats)
+	}
+	lines = slices.Concat(lines, describeRest(question, a.Rest), describeBreakdowns(question, a.Breakdowns))
+	if a.Causes != nil {
+		lines = append(lines, describeEndings(&a)...)
+	}
+	lines = append(lines, describePatterns(question, a.Patterns)...)
+	for _, step := range next.steps {
+		lines = append(lines, "", step)
+	}
+	switch {
+	case a.Causes != nil && question.ServiceDesk:
+		lines = append(lines, "", "Check the service desk: whether enough human agents are on duty, and whether the requests reach them.")
+	case widespread && next.onlySegments: // a step has already suggested a command
+	case widespread && slices.ContainsFunc(a.Breakdowns, func(b Breakdown) bool { return b.Count(Unaffected) > 0 }):
+		lines = append(lines, "", "Check what only the affected groups have in common, such as a release or a service that they depend on.")
+	case widespread && next.oneSegment:
+		lines = append(lines, "", "Check what is specific to this segment, such as its configuration, content and integrations. "+
+			"To see whether other segments are affected too, omit --segment.")
+	case widespread:
+		lines = append(lines, "", "Check the bot itself, its latest release, and the services that every chat depends on.")
+	case a.Causes == nil:
+		lines = append(lines, "", "No likely cause was found.")
+		if alert := question.Alert(); alert != "" {
+			lines = append(lines, "For other things to check, see the runbook for the "+alert+" alert.")
+		}
+		addExamples("Examples of affected chats: ", a.Chats)
+		lines = append(lines, describeEndings(&a)...)
+	}
+	for _, line := range lines {
+		// Replace control characters, because names come from untrusted events.
+		if _, err := fmt.Fprintln(out, strings.Map(metric.Printable, line)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// describeCause returns a heading for a cause, followed by indented lines with its figures.
+func describeCause(question *Question, c *Cause, onlySegments bool) []string {
+	heading := "Likely cause: " + c.Values.String()
+	cases := "matching " + question.Cases
+	if c.Values == nil {
+		heading = "The problem is not limited to a particular topic, tool or model."
+		cases = question.Cases
+		if onlySegments {
+			heading = "The problem is not limited to one segment."
+		}
+	}
+	rate := "  " + question.Describe(c.Percent(), countCases(c.All, cases))
+	if c.Before.All == 0 {
+		return []string{heading, rate + ". There were no " + cases + " before."}
+	}
+	lines := []string{heading, fmt.Sprintf("%s, compared with %.0f%% before.", rate, c.Before.Percent())}
+	if c.ExpectedCases > 0 {
+		lines = append(lines, fmt.Sprintf("  The rate is not much higher, but the number of %s rose from the usual %d to %d.",
+			cases, c.ExpectedCases, c.All))
+	}
+	return lines
+}
+
+// countCases returns a number with the matching form of a plural noun, such as "1 chat" for "chats".
+func countCases(n int, cases string) string { return cli.Plural(n, strings.TrimSuffix(cases, "s")) }
+
+func printable(text string) string { return strings.Map(metric.Printable, text) }

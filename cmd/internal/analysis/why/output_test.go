@@ -1,0 +1,141 @@
+package why
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+)
+
+var december = commandtest.December
+
+// fullResult returns a result that has every part, each with different numbers.
+func fullResult(t *testing.T) *result {
+	t.Helper()
+	question, err := Lookup("BotChatsAbandoned")
+	require.NoError(t, err)
+	share := func(bad, all int) Share { return Share{Bad: bad, All: all} }
+	zone := time.FixedZone("JST", 9*3600)
+	segment := func(name string) Attributes { return Attributes{{Dimension: chats.Segment, Name: name}} }
+	return &result{
+		question: question, zone: zone, bot: "bank", link: "crm?a&chat={chat}", excludedAfter: december(3, 11, 50), excludedChats: 12,
+		release: &chats.Release{Bot: "shop", At: december(3, 7, 55)},
+		next:    input.FollowUp{Program: "bot-exporter", Check: "bot-exporter check"},
+		read: coverage{partial: true, zone: zone, extent: stream.Extent{Messages: 9000}, Sample: lookback.Sample{
+			Periods: []timetext.TimeRange{{From: december(2, 8, 0).Add(1), To: december(2, 12, 0).Add(1)}, {From: december(3, 7, 30)}},
+		}},
+		Answer: Answer{
+			Since: december(3, 8, 0), Until: december(3, 12, 0), Now: share(60, 200), Before: share(80, 800), Chats: []string{"a"},
+			Ended: december(3, 11, 0), After: share(4, 50), Overall: share(174, 1090),
+			Outages: []Outage{
+				{Values: segment("old"), TimeRange: timetext.TimeRange{From: december(2, 9, 0), To: december(2, 11, 0)}, Share: share(30, 40)},
+			},
+			Causes: []Cause{
+				{Values: segment("acme"), Share: share(30, 40), Before: share(5, 100), ExpectedCases: 25, Chats: []string{"b c"}},
+				{Values: segment("new"), Share: share(9, 10)},
+				{Share: share(21, 150), Before: share(28, 700)},
+			},
+			Rest: &Group{Status: Affected, Now: share(8, 50), Before: share(3, 50)},
+			Breakdowns: []Breakdown{{Dimension: chats.Channel, Groups: []Group{
+				{Name: "web", Status: Unclear, Now: share(1, 4), Before: share(1, 5)},
+			}}},
+			Endings:    []EndingCount{{Ending: NeverAnswered, Now: share(44, 200), Before: share(16, 800), Overall: share(60, 1000)}},
+			Patterns:   []Pattern{{Values: segment("zeta"), Since: december(3, 9, 0), Weekly: true, Now: share(7, 20), Usual: share(32, 100)}},
+			Rejections: &Rejections{Since: december(3, 10, 0), Now: share(125, 1000), Before: share(6, 2000)},
+			AlsoWorse:  &Question{KPI: "Chat handover rate"},
+			OtherRate:  &Answer{Question: question, Overall: share(3, 50)},
+			Weighted:   new(27.0), MayBeOlder: true, SideBySide: true,
+		},
+	}
+}
+
+func TestWhyPrintsEveryPartOfAnAnswer(t *testing.T) {
+	var out strings.Builder
+	show := func(title string, r *result) {
+		fmt.Fprintf(&out, "== %s\n", title)
+		require.NoError(t, r.writeText(&out))
+		var document, compact bytes.Buffer
+		require.NoError(t, r.writeJSON(&document))
+		require.NoError(t, json.Compact(&compact, document.Bytes()))
+		fmt.Fprintln(&out, strings.ReplaceAll(compact.String(), "],", "],\n"))
+	}
+	r := fullResult(t)
+	show("every part", r)
+	r.Answer = Answer{Since: r.Since, Now: r.Now, Before: r.Before, Overall: r.Now.Plus(r.Before), Endings: r.Endings, Rest: r.Rest, Breakdowns: r.Breakdowns}
+	r.read.partial = false
+	r.unknownReason = "no chat can fail."
+	show("unknown KPI", r)
+	r.unknownReason = ""
+	r.Since = time.Time{}
+	r.Rest.Status = Unclear
+	show("no start and no cause", r)
+	golden.File(t, "testdata/output.txt", out.String())
+}
+
+func TestCauseWithoutValuesSaysWhatWasExamined(t *testing.T) {
+	question, err := Lookup("BotChatsAbandoned")
+	require.NoError(t, err)
+	cause := &Cause{Share: Share{Bad: 3, All: 10}}
+	for onlySegments, heading := range map[bool]string{
+		false: "The problem is not limited to a particular topic, tool or model.",
+		true:  "The problem is not limited to one segment.",
+	} {
+		want := []string{heading, "  30% of 10 chats were abandoned. There were no chats before."}
+		require.Equal(t, want, describeCause(question, cause, onlySegments))
+	}
+}
+
+func TestWhyAdviceFitsTheQuestionAndTheSegment(t *testing.T) {
+	text := func(change func(*result)) string {
+		r := fullResult(t)
+		change(r)
+		var out strings.Builder
+		require.NoError(t, r.writeText(&out))
+		return out.String()
+	}
+	require.Contains(t, text(func(r *result) { r.next.Segment = "acme" }), "\nCheck what is specific to this segment")
+	require.NotContains(t, text(func(r *result) { r.Causes[0].Values[0].Name = "it's" }), "--segment")
+	require.NotContains(t, text(func(r *result) { r.Causes[0].Values = slices.Repeat(r.Causes[0].Values, 2) }), "--segment")
+	desk, err := Lookup("BotHandoverUnanswered")
+	require.NoError(t, err)
+	require.NotContains(t, text(func(r *result) { r.question = desk }), "had a release")
+}
+
+func TestWhyListsSixGroups(t *testing.T) {
+	r := fullResult(t)
+	group := r.Breakdowns[0].Groups
+	for n, want := range map[int][]string{6: {}, 7: {"  To see 1 more, use --format=json."}} {
+		r.Breakdowns[0].Groups = slices.Repeat(group, n)
+		require.Equal(t, want, describeBreakdowns(r.question, r.Breakdowns)[2+6:])
+	}
+}
+
+func TestWhyPointsToAGapNearTheStartOfTheProblem(t *testing.T) {
+	read := fullResult(t).read // The period before the gap has four hours, so the start is accurate to one hour.
+	for since, want := range map[time.Time]bool{december(2, 11, 0): false, december(2, 11, 1): true, december(3, 8, 29): true, december(3, 8, 30): false} {
+		var out strings.Builder
+		require.NoError(t, read.writeText(&out, since))
+		require.Equal(t, want, strings.Contains(out.String(), "may have begun"), since)
+	}
+}
+
+func TestWhyOmitsTheDateForTwelveHours(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		require.Equal(t, "15:04", timeLayout(time.Now().Add(-12*time.Hour)))
+		require.Equal(t, "2006-01-02 15:04 MST", timeLayout(time.Now().Add(-12*time.Hour-1)))
+	})
+}

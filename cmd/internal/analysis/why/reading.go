@@ -1,0 +1,166 @@
+package why
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/alecthomas/kingpin/v2"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+)
+
+// If --bot, --channel and --segment select less than rareShare of the budget, the why command reads again, with
+// a budget that should yield enoughShare of the first budget.
+const rareShare, enoughShare = 0.01, 0.04
+
+// readScope selects the events that the why command analyzes.
+type readScope struct {
+	span                  timetext.TimeRange // either end may be zero
+	bot, channel, segment string
+	maxEvents             uint64 // 0 chooses the budget automatically
+}
+
+func addMaxEventsFlag(cmd *kingpin.CmdClause) *uint64 {
+	return cmd.Flag("max-events", "Approximate number of events to read from the stream. From a larger stream, the command reads the "+
+		"latest hours and the same hours on three earlier days. Defaults to 1000000, or more if few events match --bot, --channel "+
+		"and --segment. A file is always read whole.").PlaceHolder("NUMBER").Uint64()
+}
+
+// casesRead is the result of readCases.
+type casesRead struct {
+	input.ReadResult
+	cases    *Cases
+	set      *collectors.Set // has fed the cases
+	coverage coverage
+}
+
+// readCases reads the events that a question needs.
+func readCases(ctx context.Context, in *input.Events, q *Question, scope readScope) (casesRead, error) {
+	request := lookback.Request{
+		From: scope.span.From, To: scope.span.To, IdleTimeout: q.IdleTimeout(), Zone: in.Config.KPIs.Session.Location,
+		Budget: cmp.Or(scope.maxEvents, in.Budget),
+	}
+	read, err := readSample(ctx, in, q, scope, request)
+	if err != nil {
+		return read, err
+	}
+	isFiltered := scope.bot+scope.channel+scope.segment != ""
+	share := float64(read.cases.Matched) / float64(request.Budget)
+	if scope.maxEvents > 0 || !isFiltered || !read.coverage.partial || share >= rareShare {
+		return read, nil
+	}
+	// Only the matching chats are kept, so the larger budget costs time but little memory.
+	request.Budget = uint64(min(float64(read.coverage.extent.Messages), float64(request.Budget)*enoughShare/share))
+	return readSample(ctx, in, q, scope, request)
+}
+
+// readSample reads as many events as the request allows.
+func readSample(ctx context.Context, in *input.Events, q *Question, scope readScope, request lookback.Request) (casesRead, error) {
+	sample, err := chooseSample(ctx, in, request)
+	if err != nil {
+		return casesRead{}, err
+	}
+	cases, set := New(q, in.Config.KPIs)
+	set.FactsOnly()
+	cases.Bot = scope.bot
+	cases.Channel = scope.channel
+	cases.Segment = scope.segment
+	cases.Periods = sample.Periods
+	cases.Until = scope.span.To
+	part := input.ReadOptions{Extent: sample.extent}
+	part.Ranges = sample.Ranges
+	read, err := in.Read(ctx, set, part)
+	if err != nil {
+		return casesRead{}, err
+	}
+	in.CloseLastChats(set)
+	cases.Finish()
+	return casesRead{ReadResult: read, cases: cases, set: set, coverage: sample}, nil
+}
+
+// chooseSample returns the part of the stream to read, which is empty if all events are to be read.
+func chooseSample(ctx context.Context, in *input.Events, r lookback.Request) (c coverage, err error) {
+	source, extent, disconnect := in.OpenLargeStream(ctx, r.Budget)
+	c.extent = extent
+	if source == nil {
+		return c, nil
+	}
+	defer disconnect()
+	c.Sample, err = lookback.Choose(ctx, source, extent, r)
+	if err == nil {
+		c.zone = r.Zone
+		c.hasFrom = !r.From.IsZero()
+		c.partial = len(c.Periods) > 1 || c.Periods[0].From.After(extent.From)
+	}
+	return c, err
+}
+
+// coverage describes the part of a stream that the why command has analyzed.
+type coverage struct {
+	lookback.Sample
+	partial bool // some events before --to were not read
+	hasFrom bool // the user has said when the problem began
+	extent  stream.Extent
+	zone    *time.Location
+}
+
+// writeText says what was read and how to read more, unless everything was read. The argument since
+// is when the problem began, or zero if none was found.
+func (c *coverage) writeText(w io.Writer, since time.Time) error {
+	if !c.partial {
+		return nil
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "\nThe stream has %d events, so only these periods were analyzed:\n", c.extent.Messages)
+	for _, r := range c.Periods {
+		fmt.Fprintf(&b, "  %s\n", c.describe(r))
+	}
+	for i, gap := range c.Gaps() {
+		// A start time that was estimated from the cases can be off by a part of a period.
+		accuracy := c.Periods[i].Length() / 4
+		if c.hasFrom && gap.From.After(since) {
+			fmt.Fprintf(&b, "The time %s is part of the period that you asked about, but was not analyzed.\n", c.describe(gap))
+		} else if !c.hasFrom && since.After(gap.From.Add(-accuracy)) && since.Before(gap.To.Add(accuracy)) {
+			fmt.Fprintf(&b, "The problem may have begun at any time %s. To look there, run the command again with --to=%s.\n",
+				c.describe(gap), gap.To.UTC().Format(time.RFC3339))
+		}
+	}
+	b.WriteString("To look further back, set --from or --to. To read more events, which takes more time and memory, set --max-events.\n")
+	_, err := io.WriteString(w, b.String())
+	return err
+}
+
+func (c *coverage) describe(r timetext.TimeRange) string {
+	if r.To.IsZero() {
+		return "from " + r.From.In(c.zone).Format("2006-01-02 15:04") + " to the last event"
+	}
+	return timetext.TimeRange{From: r.From.In(c.zone), To: r.To.In(c.zone)}.String()
+}
+
+type periodJSON struct {
+	From time.Time  `json:"from"`
+	To   *time.Time `json:"to"` // null for the end of the stream
+}
+
+// periodsJSON returns the periods that were analyzed, or nil if everything was read.
+func (c *coverage) periodsJSON() (list []periodJSON) {
+	if !c.partial {
+		return nil
+	}
+	for _, r := range c.Periods {
+		period := periodJSON{From: r.From.In(c.zone).Truncate(time.Second)}
+		if !r.To.IsZero() {
+			period.To = new(r.To.In(c.zone).Truncate(time.Second))
+		}
+		list = append(list, period)
+	}
+	return list
+}

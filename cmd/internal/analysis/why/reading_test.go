@@ -1,0 +1,174 @@
+package why
+
+import (
+	"encoding/json"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/alecthomas/kingpin/v2"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+)
+
+// Chats at the edges of the periods must be judged as if the whole stream had been read.
+func TestPartialReadFindsTheSameCasesInItsPeriods(t *testing.T) {
+	nats := commandtest.StoreSimulated(t, simulate.Config{NoAI: true})
+	const budget = 8000
+	for name, c := range map[string]struct {
+		question string
+		span     timetext.TimeRange
+		flags    []string
+	}{
+		"chats":          {question: "BotChatsAbandoned"},
+		"replies":        {question: "Fallback rate", span: timetext.TimeRange{From: commandtest.SimulatedEnd.Add(-30 * time.Hour)}},
+		"earlier end":    {question: "Containment rate", span: timetext.TimeRange{To: commandtest.SimulatedEnd.Add(-20 * time.Hour)}},
+		"subject filter": {question: "BotChatsAbandoned", flags: []string{"--nats.subjects=bot.events.shop.>"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			q, err := Lookup(c.question)
+			require.NoError(t, err)
+			in := commandtest.InputWithBudget(t, budget, append(c.flags, nats...)...)
+			read, err := readCases(t.Context(), in, q, readScope{span: c.span})
+			require.NoError(t, err)
+			require.GreaterOrEqual(t, len(read.coverage.Periods), 4)
+			require.InDelta(t, 0.9*budget, sumCounter(read.set, collectors.Events), 0.15*budget, "events read")
+			require.Zero(t, sumCounter(read.set, collectors.ClockDoubted))
+			require.Zero(t, sumCounter(read.set, collectors.EventsLost))
+
+			whole, wholeSet := New(q, in.Config.KPIs)
+			whole.Periods = read.coverage.Periods
+			whole.Until = c.span.To
+			_, err = in.Read(t.Context(), wholeSet, input.ReadOptions{})
+			require.NoError(t, err)
+			from := read.coverage.Periods[len(read.coverage.Periods)-1].From
+			got, want := read.cases.Explain(from, commandtest.SimulatedEnd), whole.Explain(from, commandtest.SimulatedEnd)
+			require.Positive(t, want.Before.Bad)
+			require.Equal(t, want.Now, got.Now)
+			require.Equal(t, want.Before, got.Before)
+		})
+	}
+}
+
+func TestWhySaysWhichPartsOfALargeStreamItRead(t *testing.T) {
+	began := commandtest.SimulatedEnd.Add(-14 * time.Hour)
+	nats := commandtest.StoreSimulated(t, simulate.Config{NoAI: true, Adjust: func(at time.Time, bot, _ string, b *simulate.Behavior) {
+		if bot == "shop" && at.After(began) {
+			b.FallbackShare = 0.6
+		}
+	}})
+	answer := func(args ...string) string {
+		out, err := runWhy(t, append(append(args, "Fallback rate"), nats...)...)
+		require.NoError(t, err)
+		return out
+	}
+	require.NotContains(t, answer(), "periods were analyzed", "a small stream must be read whole")
+
+	out := answer("--max-events=10000")
+	require.Contains(t, out, `Likely cause: bot "shop"`)
+	require.Regexp(t, `only these periods were analyzed:\n(  from \S+ \S+ to \S+ \S+\n){3}  from 2026-03-13 \S+ to the last event\n`, out)
+	require.Regexp(t, `may have begun at any time from 2026-03-12 1[45]:\d\d to 2026-03-13 \S+ To look there, .* --to=2026-03-13T`, out)
+
+	out = answer("--max-events=10000", "--from="+began.Format(time.RFC3339))
+	require.Contains(t, out, `Likely cause: bot "shop"`)
+	require.Regexp(t, `The time from 2026-03-13 \S+ to 2026-03-13 \S+ is part of the period that you asked about, but was not analyzed`, out)
+	require.NotContains(t, answer("--max-events=20000", "--from="+began.Format(time.RFC3339)), "was not analyzed")
+
+	var doc struct{ Periods []periodJSON }
+	require.NoError(t, json.Unmarshal([]byte(answer("--max-events=10000", "--format=json")), &doc))
+	require.Len(t, doc.Periods, 4)
+	require.Nil(t, doc.Periods[3].To)
+
+	for _, outside := range []string{"--to=2026-03-01", "--from=2026-03-20"} {
+		_, err := runWhy(t, append([]string{"Fallback rate", "--max-events=10000", outside}, nats...)...)
+		require.ErrorContains(t, err, "the available events are from 2026-03-08 15:0", outside)
+		require.ErrorContains(t, err, " to 2026-03-13 14:5", outside)
+	}
+}
+
+func TestWhyReadsMoreForABotWithLittleTraffic(t *testing.T) {
+	nats := commandtest.StoreSimulated(t, simulate.Config{NoAI: true, Bots: []simulate.Bot{{Name: "large", Share: 500}, {Name: "tiny", Share: 1}}})
+	q, err := Lookup("Fallback rate")
+	require.NoError(t, err)
+	const budget = 8000
+	eventsRead := func(scope readScope) float64 {
+		read, err := readCases(t.Context(), commandtest.InputWithBudget(t, budget, nats...), q, scope)
+		require.NoError(t, err)
+		return sumCounter(read.set, collectors.Events)
+	}
+	require.LessOrEqual(t, eventsRead(readScope{bot: "large"}), float64(budget))
+	require.Greater(t, eventsRead(readScope{bot: "tiny"}), 3.0*budget)
+	require.LessOrEqual(t, eventsRead(readScope{bot: "tiny", maxEvents: budget}), float64(budget), "--max-events must be respected")
+}
+
+func TestWhyFindsAProblemThatHasLastedForDaysInALargeStream(t *testing.T) {
+	nats := commandtest.StoreSimulated(t, simulate.Config{NoAI: true, Adjust: func(at time.Time, bot, _ string, b *simulate.Behavior) {
+		if bot == "shop" && commandtest.SimulatedEnd.Sub(at) < 60*time.Hour {
+			b.FallbackShare = 0.35
+		}
+	}})
+	out, err := runWhy(t, append([]string{"Fallback rate", "--max-events=15000"}, nats...)...)
+	require.NoError(t, err)
+	require.Contains(t, out, `Likely cause: bot "shop"`)
+	require.Regexp(t, `may have begun at any time from 2026-03-09 \S+ to 2026-03-11 `, out)
+}
+
+func TestWhyFindsMissingChatsInALargeStream(t *testing.T) {
+	began := commandtest.SimulatedEnd.Add(-20 * time.Hour)
+	nats := commandtest.StoreSimulated(t, simulate.Config{NoAI: true, Adjust: func(at time.Time, bot, _ string, b *simulate.Behavior) {
+		if bot == "shop" && at.After(began) {
+			b.Load = simulate.MinLoad
+		}
+	}})
+	for _, flags := range [][]string{nil, {"--from=" + began.Format(time.RFC3339)}} {
+		out, err := runWhy(t, slices.Concat([]string{"BotTrafficStopped", "--max-events=15000"}, flags, nats)...)
+		require.NoError(t, err)
+		require.Contains(t, out, `Likely cause: bot "shop"`)
+	}
+}
+
+// sumCounter returns the sum of all series of a counter.
+func sumCounter(set *collectors.Set, counter *metric.Def) (n float64) {
+	for _, f := range set.Families() {
+		if s, ok := f.(metric.Scalars); ok && f.Def() == counter {
+			for _, v := range s.Read(nil, 0) {
+				n += v
+			}
+		}
+	}
+	return n
+}
+
+func TestSampleIsExtendedForARareBot(t *testing.T) {
+	events := commandtest.TurnLines(december(1, 3, 0), "/v1 rare app a", `,"segment":"acme"`, "") + commandtest.ReleaseEvents()
+	in := commandtest.InputWithBudget(t, 300, "--nats.url="+commandtest.ServeEvents(t, events).URL())
+	question, err := Lookup("Fallback rate")
+	require.NoError(t, err)
+	for scope, isPartial := range map[readScope]bool{
+		{}: true, {bot: "shop"}: true, {bot: "rare", maxEvents: 300}: true, {bot: "rare"}: false, {channel: "app"}: false, {segment: "acme"}: false,
+	} {
+		read, err := readCases(t.Context(), in, question, scope)
+		require.NoError(t, err)
+		require.Equal(t, isPartial, read.coverage.partial, "%+v", scope)
+	}
+}
+
+func runWhy(t *testing.T, args ...string) (string, error) {
+	t.Helper()
+	app := kingpin.New("test", "")
+	name, run := Command(app)
+	_, err := app.Parse(append([]string{name}, args...))
+	require.NoError(t, err)
+	var out strings.Builder
+	_, err = run(t.Context(), cli.Stdio{Out: &out, Err: io.Discard})
+	return out.String(), err
+}
