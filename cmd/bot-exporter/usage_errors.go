@@ -105,7 +105,7 @@ func (u usage) knownRemedy(err error) string {
 	case "serve: unexpected version":
 		return "did you mean --version?"
 	case "why: required argument 'name' not provided":
-		return "valid names are " + strings.Join(why.Names(), ", ")
+		return "valid names are:" + why.ListNames("")
 	case "report: unknown long flag '--segment'":
 		return "the report cannot be limited to one segment; remove the flag and see the report's Segments table, or use --segment " +
 			"with the commands why, chats and verdict"

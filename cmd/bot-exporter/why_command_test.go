@@ -53,7 +53,7 @@ func TestWhyFindsAFailingTool(t *testing.T) {
 	}
 	for args, wantText := range map[string]string{
 		"BotTrafficStopped":                        `no earlier day to compare the traffic with`,
-		"BotExporterDown":                          `unknown or unsupported alert or KPI "BotExporterDown"; valid names are BotChatsAbandoned, `,
+		"BotExporterDown":                          `unknown or unsupported alert or KPI "BotExporterDown"; valid names are:` + "\n  'Abandonment rate', ",
 		"BotSilent --bot=shopp":                    `no chats match --bot and --channel; the events contain the bots bank, shop and the channels voice, web, whatsapp`,
 		"BotSilnt":                                 `did you mean "BotSilent"?`,
 		"BotSilent --from=2027-01-01":              `no events in the selected period; the available events are from 2026-03-02 08:0`,

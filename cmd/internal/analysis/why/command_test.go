@@ -86,7 +86,7 @@ func TestWhyQuestionsMatchAlertsAndKPIs(t *testing.T) {
 		known[m.Name] = true
 	}
 	known["Slow reply rate"], known["Chats with a user message"] = true, true // only verdict has these
-	for _, name := range Names() {
+	for _, name := range allNames() {
 		if !strings.HasPrefix(name, "Bot") {
 			require.Contains(t, known, name)
 		}

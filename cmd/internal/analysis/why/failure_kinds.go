@@ -3,10 +3,12 @@ package why
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event/spelling"
 )
@@ -105,12 +107,33 @@ func (q *Question) Alert() string {
 	return ""
 }
 
-// Names returns the names of all alerts and KPIs that this package can explain.
-func Names() (list []string) {
+// allNames returns the names of all alerts and KPIs that this package can explain.
+func allNames() (list []string) {
 	for i := range questions {
 		list = append(list, questions[i].names...)
 	}
 	return list
+}
+
+// ListNames returns a line for each question whose names contain all words of the given text, ignoring case. The lines are sorted,
+// and each starts with a line break. The names are quoted for a shell.
+func ListNames(text string) string {
+	var lines []string
+	for i := range questions {
+		names := slices.Clone(questions[i].names)
+		all := strings.ToLower(strings.Join(names, " "))
+		isMissing := func(word string) bool { return !strings.Contains(all, word) }
+		if names == nil || slices.ContainsFunc(strings.Fields(strings.ToLower(text)), isMissing) {
+			continue
+		}
+		for n := range names {
+			names[n] = cli.ShellQuote(names[n])
+		}
+		slices.Sort(names) // The quotes put the KPIs before the alerts.
+		lines = append(lines, "\n  "+strings.Join(names, ", "))
+	}
+	slices.Sort(lines)
+	return strings.Join(lines, "")
 }
 
 // Lookup returns the question for an alert or KPI name, ignoring case. It also accepts the former
@@ -138,12 +161,14 @@ func Lookup(name string) (*Question, error) {
 	if similar != "" {
 		return nil, fmt.Errorf("unknown alert or KPI %q; did you mean %q?", name, similar)
 	}
-	// The name may be a real alert that this command does not support, so the list is still needed.
-	if closest := spelling.Closest(name, Names()); closest != "" {
-		return nil, fmt.Errorf("unknown or unsupported alert or KPI %q; did you mean %q? Valid names are %s",
-			name, closest, strings.Join(Names(), ", "))
+	if matching := ListNames(name); matching != "" {
+		return nil, fmt.Errorf("unknown alert or KPI %q; use one of these names:%s", name, matching)
 	}
-	return nil, fmt.Errorf("unknown or unsupported alert or KPI %q; valid names are %s", name, strings.Join(Names(), ", "))
+	// The name may be a real alert that this command does not support, so the list is still needed.
+	if closest := spelling.Closest(name, allNames()); closest != "" {
+		return nil, fmt.Errorf("unknown or unsupported alert or KPI %q; did you mean %q? Valid names are:%s", name, closest, ListNames(""))
+	}
+	return nil, fmt.Errorf("unknown or unsupported alert or KPI %q; valid names are:%s", name, ListNames(""))
 }
 
 // IdleTimeout returns how long a chat must be inactive before it is judged. It is 0 if the question

@@ -28,8 +28,8 @@ func TestLookupAcceptsFormerKPINames(t *testing.T) {
 			got, err := Lookup(strings.ToLower(former))
 			require.NoError(t, err)
 			require.Same(t, want, got)
-			require.Contains(t, Names(), current)
-			require.NotContains(t, Names(), former)
+			require.Contains(t, allNames(), current)
+			require.NotContains(t, allNames(), former)
 		})
 	}
 }
@@ -38,7 +38,32 @@ func TestLookupSuggestsCurrentNames(t *testing.T) {
 	_, err := Lookup("Containmnt")
 	require.EqualError(t, err, `unknown alert or KPI "Containmnt"; did you mean "Containment rate"?`)
 	_, err = Lookup("BotChatAbandon")
-	require.ErrorContains(t, err, `"BotChatAbandon"; did you mean "BotChatsAbandoned"? Valid names are `)
+	require.ErrorContains(t, err, `"BotChatAbandon"; did you mean "BotChatsAbandoned"? Valid names are:`)
 	_, err = Lookup("Foo")
-	require.EqualError(t, err, `unknown or unsupported alert or KPI "Foo"; valid names are `+strings.Join(Names(), ", "))
+	require.EqualError(t, err, `unknown or unsupported alert or KPI "Foo"; valid names are:`+ListNames(""))
+}
+
+func TestPartialNameListsTheMatchingQuestions(t *testing.T) {
+	for name, want := range map[string]string{
+		"handover": `
+  'Average handover wait time', BotHandoverWaitLong
+  'Chat handover rate', BotHandoverRateHigh
+  'Missed handover rate', BotHandoverUnanswered
+  BotHandoverFell`,
+		"Errors TOOL": "\n  'Tool error rate', BotToolErrorsHigh",
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, err := Lookup(name)
+			require.EqualError(t, err, `unknown alert or KPI "`+name+`"; use one of these names:`+want)
+		})
+	}
+}
+
+func TestListHasEveryNameOnAShortLine(t *testing.T) {
+	var listed []string
+	for _, line := range strings.Split(ListNames(""), "\n  ")[1:] {
+		require.Less(t, len(line), 78, line)
+		listed = append(listed, strings.Split(strings.ReplaceAll(line, "'", ""), ", ")...)
+	}
+	require.ElementsMatch(t, allNames(), listed)
 }

@@ -17,7 +17,7 @@ import (
 
 func TestQuestionsMatchGoldenFile(t *testing.T) {
 	var text strings.Builder
-	for _, name := range append(Names(), " chats with csat.offered events ", "Chats by custom event: order", "Evaluations by label: tone, rude") {
+	for _, name := range append(allNames(), " chats with csat.offered events ", "Chats by custom event: order", "Evaluations by label: tone, rude") {
 		q, err := Lookup(name)
 		require.NoError(t, err, name)
 		for ; q != nil; q = q.second {
