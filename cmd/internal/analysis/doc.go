@@ -5,5 +5,5 @@
 // The results must agree with the metrics of a running exporter, so the commands apply events with
 // the same collectors and can adopt the settings from the exporter's checkpoint.
 //
-// This package has no code of its own. Its tests run all commands and compare the output with the transcripts in testdata.
+// This package has no code of its own. Its tests run several commands on the same input, and compare the output with testdata.
 package analysis

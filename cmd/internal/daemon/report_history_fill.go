@@ -11,6 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
 const (
@@ -88,7 +89,7 @@ func (f *historyFill) attempt(ctx context.Context) error {
 	fill := history.NewFill(set, cfg.KPIs, until, knownSince)
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	source := f.stream.events(cancel, count.StreamOptions{Until: time.Unix(0, until), Progress: func(done, all uint64) {
+	source := f.stream.events(cancel, report.Period{}, count.StreamOptions{Until: time.Unix(0, until), Progress: func(done, all uint64) {
 		f.done.Store(done)
 		f.all.Store(all)
 		if err := f.save(fill.Take()); err != nil {

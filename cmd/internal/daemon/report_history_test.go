@@ -142,6 +142,9 @@ func TestReplayWarnsOnceAboutRejectedEvents(t *testing.T) {
 	text := reportText(t, web.ReportConfig{Make: d.newStreamReader(eng).replay}, periodOptions(t, "3d", ""), ignoreProgress)
 
 	assert.Equal(t, 2, strings.Count(text, "rejected events are missing from the results (1 event)"), "in the CSV file and on the page")
+
+	past := periodOptions(t, dateDaysAgo(3), dateDaysAgo(2))
+	assert.NotContains(t, reportText(t, web.ReportConfig{Make: d.newStreamReader(eng).replay}, past, ignoreProgress), "rejected events")
 }
 
 func TestReportsWaitOnlyForKnownEvents(t *testing.T) {

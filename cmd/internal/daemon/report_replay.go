@@ -58,7 +58,7 @@ func (s *streamReader) extent(ctx context.Context) (stream.Extent, error) {
 
 // events returns the stream as a source that leaves time and memory for the engine. It calls cancel if memory runs
 // short. o.Progress must be set.
-func (s *streamReader) events(cancel context.CancelCauseFunc, o count.StreamOptions) *report.Events {
+func (s *streamReader) events(cancel context.CancelCauseFunc, period report.Period, o count.StreamOptions) *report.Events {
 	heap := newHeapGuard()
 	resumed := time.Now()
 	progress := o.Progress
@@ -71,7 +71,7 @@ func (s *streamReader) events(cancel context.CancelCauseFunc, o count.StreamOpti
 		runtime.Gosched() // Let counting and scrapes run.
 		resumed = time.Now()
 	}
-	return reportcmd.StreamSource(s.engine.ConfiguredSettings(), s.nats, s.source, o)
+	return reportcmd.StreamSource(s.engine.ConfiguredSettings(), s.nats, s.source, period, o)
 }
 
 // isReadFailure reports whether an error from the Run function of a source means that the stream was not read.
@@ -81,7 +81,7 @@ func isReadFailure(err error) bool { return err != nil && !errors.Is(err, input.
 func (s *streamReader) replay(ctx context.Context, o report.Options, progress func(done, all uint64)) (*report.Report, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	source := s.events(cancel, count.StreamOptions{MaxMessages: s.maxMessages, Progress: progress})
+	source := s.events(cancel, o.Period, count.StreamOptions{MaxMessages: s.maxMessages, Progress: progress})
 	var failed bool
 	run := source.Run
 	source.Run = func(ctx context.Context, set *collectors.Set) (time.Time, error) {

@@ -50,6 +50,8 @@ type Events struct {
 	Budget uint64          // size of the largest stream that the why and verdict commands read whole
 	// check is the command line that validates the same input. It is empty if the exporter itself reads the stream.
 	check string
+
+	warnedOfLegacy bool
 }
 
 // NewEvents returns the input that the flags select. The name identifies the NATS connection. The
@@ -87,7 +89,8 @@ func (in *Events) WithoutLog() *Events {
 // WarnAboutLegacySettings warns if an exporter that was upgraded from an older release would count chats differently, because it
 // keeps the old settings for messenger channels such as Telegram.
 func (in *Events) WarnAboutLegacySettings(set *collectors.Set) {
-	if lines := in.Config.LegacyConfig(set); lines != "" && !in.IsChatLog() {
+	if lines := in.Config.LegacyConfig(set); lines != "" && !in.IsChatLog() && !in.warnedOfLegacy {
+		in.warnedOfLegacy = true
 		in.Log.Warn(config.LegacyHint+", or set --storage.path to that exporter's data directory", "configuration", lines)
 	}
 }

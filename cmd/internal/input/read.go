@@ -24,6 +24,7 @@ var ErrNoValidEvents = errors.New("no valid events")
 type ReadOptions struct {
 	count.StreamOptions               // if Progress is nil, the progress is shown on standard error
 	Extent              stream.Extent // the whole stream; required if Ranges is set
+	Scope               Scope         // limits only the warning about rejected events
 }
 
 // ReadResult describes the events of one read.
@@ -34,10 +35,11 @@ type ReadResult struct {
 	Expired    bool      // the stream has lost its oldest messages
 	StreamSize uint64    // number of messages in the stream; 0 for a file
 	Warnings   []string
+	rejections count.DatedRejections
 }
 
 // Read applies the events of the file or the stream to the collector set, and warns if any
-// were rejected. It fails if all events were rejected, or if a file has no event with a time.
+// in o.Scope were rejected. It fails if all events were rejected, or if a file has no event with a time.
 func (in *Events) Read(ctx context.Context, set *collectors.Set, o ReadOptions) (read ReadResult, err error) {
 	if in.File != nil {
 		read, err = in.readFile(ctx, set)
@@ -48,7 +50,8 @@ func (in *Events) Read(ctx context.Context, set *collectors.Set, o ReadOptions) 
 		return read, err
 	}
 	read.Stored = storedRange(set, o, in.Config.KPIs.Session.Location)
-	if rejected := sumCounter(set, collectors.EventsRejected); rejected > 0 {
+	rejected := sumCounter(set, collectors.EventsRejected) - o.Scope.countExcluded(read.rejections)
+	if rejected > 0 {
 		const text = "rejected events are missing from the results"
 		in.Log.Warn(text+"; to see why they were rejected, run this command", "command", in.checkAllCommand(read.StreamSize), "events", rejected)
 		warning := fmt.Sprintf("%s (%s); %s", text, cli.Plural(int(rejected), "event"), in.rejectionHint(read.StreamSize))
@@ -68,7 +71,7 @@ func (in *Events) readFile(ctx context.Context, set *collectors.Set) (ReadResult
 	if err == nil && set.Clock() == 0 {
 		err = fmt.Errorf(`no event in %s has a time; set the "time" attribute on every event`, inputfile.DisplayName(in.File.Name))
 	}
-	return ReadResult{Warnings: counted.Warnings}, err
+	return ReadResult{Warnings: counted.Warnings, rejections: counted.Dated}, err
 }
 
 func (in *Events) readStream(ctx context.Context, set *collectors.Set, o ReadOptions) (ReadResult, error) {
@@ -88,6 +91,7 @@ func (in *Events) readStream(ctx context.Context, set *collectors.Set, o ReadOpt
 	defer disconnect()
 	counted, err := count.Stream(ctx, in.Config, set, source, in.Log.Logger, o.StreamOptions)
 	read := ReadResult{Until: counted.Opened, Expired: counted.Expired, StreamSize: max(all.Load(), o.Extent.Messages)}
+	read.rejections = counted.Dated
 	if err == nil && allRejected(set) {
 		err = fmt.Errorf("stream %s has %w; %s", in.Stream.Stream, ErrNoValidEvents, in.rejectionHint(read.StreamSize))
 	}

@@ -56,7 +56,8 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		if os.Getenv("GOGC") == "" {
 			debug.SetGCPercent(50) // All rows stay in memory, and the default GOGC would double their footprint.
 		}
-		read, err := in.Read(ctx, set, input.ReadOptions{})
+		scope := in.ScopeOfChats(span, in.Config.KPIs.Session.RecontactWindow)
+		read, err := in.Read(ctx, set, input.ReadOptions{Scope: scope})
 		if err != nil {
 			return 1, err
 		}

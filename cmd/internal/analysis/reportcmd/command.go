@@ -89,8 +89,9 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		// CSV and JSON have the breakdowns, as the downloads of /report do, but not again for each day.
 		o.Detailed = format != "table" && !slices.ContainsFunc(o.By, report.IsStep)
 		o.RowsOnly = format != "table" && format != "html"
-		events := reportSource(in, input.ReadOptions{})
+		var events *report.Events
 		makeReport := func(o report.Options) (*report.Report, error) {
+			events = reportSource(in, input.ReadOptions{Scope: scopeOf(o.Period)})
 			if format == "html" {
 				o = o.Charted()
 			}
@@ -178,6 +179,11 @@ func reportPeriod(in *input.Events, from, to string) (report.Period, error) {
 		to = last.Format(time.DateOnly)
 	}
 	return report.ParsePeriod(cmp.Or(from, first.Format(time.DateOnly)), to, time.Now(), zone)
+}
+
+// scopeOf returns the scope of a report, which includes the period that it is compared with.
+func scopeOf(period report.Period) input.Scope {
+	return input.Scope{From: period.Previous(period.TimeRange).From, To: period.To}
 }
 
 // reportSource returns the events as a source for a report. A file must be open.

@@ -97,7 +97,7 @@ func TestStreamSourceDescribesItsLastRead(t *testing.T) {
 	in := commandtest.NewInput(t, "--nats.url="+commandtest.ServeEvents(t, commandtest.ReleaseEvents()).URL())
 	var total uint64
 	options := count.StreamOptions{Progress: func(_, all uint64) { total = all }}
-	source := StreamSource(in.Config, in.NATS, in.Stream, options)
+	source := StreamSource(in.Config, in.NATS, in.Stream, report.Period{}, options)
 	nc, err := jetstream.Connect(t.Context(), in.NATS)
 	require.NoError(t, err)
 	defer nc.Close()

@@ -53,10 +53,12 @@ func (f *PrometheusFlags) CheckSelector() error {
 }
 
 // StreamSource returns the source that the report command uses for a stream, for use in another command.
-// The source opens its own connection and consumer each time it is read, and it logs nothing.
-func StreamSource(cfg config.Config, nats jetstream.Config, source jetstream.Options, o count.StreamOptions) *report.Events {
+// The source opens its own connection and consumer each time it is read, and it logs nothing. Its warnings are those for
+// a report of the given period.
+func StreamSource(cfg config.Config, nats jetstream.Config, source jetstream.Options, period report.Period,
+	o count.StreamOptions) *report.Events {
 	in := &input.Events{Config: cfg, NATS: nats, Stream: source}
-	return reportSource(in.WithoutLog(), input.ReadOptions{StreamOptions: o})
+	return reportSource(in.WithoutLog(), input.ReadOptions{StreamOptions: o, Scope: scopeOf(period)})
 }
 
 // StreamExtent describes a stream without reading its messages.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // options select the release to judge and the chats to judge it by.
@@ -60,6 +61,7 @@ func readAndJudge(ctx context.Context, in *input.Events, o options, part input.R
 	collector.Bot = o.bot
 	collector.Channel = o.channel
 	collector.Segment = o.segment
+	part.Scope = in.ScopeOfChats(timetext.TimeRange{To: o.to}, 0) // the chats before the release are the baseline
 	read, err := in.Read(ctx, set, part)
 	if err != nil {
 		return nil, read, err

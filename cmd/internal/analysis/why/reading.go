@@ -77,6 +77,7 @@ func readSample(ctx context.Context, in *input.Events, q *Question, scope readSc
 	cases.Until = scope.span.To
 	part := input.ReadOptions{Extent: sample.extent}
 	part.Ranges = sample.Ranges
+	part.Scope = in.ScopeOfChats(timetext.TimeRange{To: scope.span.To}, 0) // the chats before --from are the baseline
 	read, err := in.Read(ctx, set, part)
 	if err != nil {
 		return casesRead{}, err

@@ -19,6 +19,7 @@ import (
 type Result struct {
 	Messages uint64
 	Rejected map[event.Reason]uint64
+	Dated    DatedRejections
 	Warnings []string // problems with the file's timestamps, one sentence each
 	// TempFileErr is the reason why a large file had to be sorted in memory, or nil. It does not affect the counts.
 	TempFileErr error
@@ -52,7 +53,7 @@ const (
 // File applies the messages in a file to set as if they came from a stream. It accepts every format
 // that package eventfile reads, and eventfile.Clock assigns the stored times.
 func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, order Order) (Result, error) {
-	result := Result{Rejected: map[event.Reason]uint64{}}
+	result := Result{Rejected: map[event.Reason]uint64{}, Dated: DatedRejections{}}
 	var applied sequence
 	apply := func(stored int64, e *event.Event, reject *event.Reject) {
 		result.Messages++
@@ -67,12 +68,13 @@ func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, ord
 	var err error
 	if order == FileOrder {
 		err = eventfile.Decode(in, event.NewDecoder(cfg.Events), &clock, func(m *eventfile.Decoded) error {
+			result.Dated.addFromFile(m)
 			apply(m.Stored, &m.Event, m.Reject)
 			return nil
 		})
 	} else {
 		sorter := eventSorter{cfg: cfg.Events}
-		order, err = applySorted(ctx, &sorter, in, &clock, apply)
+		order, err = applySorted(ctx, &sorter, in, &clock, result.Dated, apply)
 		result.TempFileErr = sorter.tempFileErr
 	}
 	if err != nil {
@@ -87,11 +89,13 @@ func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, ord
 }
 
 // applySorted implements TimeOrder, and returns the order that it has used.
-func applySorted(ctx context.Context, s *eventSorter, in io.Reader, clock *eventfile.Clock, apply applyFunc) (order Order, err error) {
+func applySorted(ctx context.Context, s *eventSorter, in io.Reader, clock *eventfile.Clock, dated DatedRejections,
+	apply applyFunc) (order Order, err error) {
 	defer cli.JoinError(&err, s.sorter.Close)
 	order = TimeOrder
 	seenValid := false
 	err = eventfile.Decode(in, event.NewDecoder(s.cfg), clock, func(m *eventfile.Decoded) error {
+		dated.addFromFile(m)
 		if !seenValid && m.Reject == nil {
 			seenValid = true
 			if m.HasStoredTime {

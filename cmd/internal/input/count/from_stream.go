@@ -40,6 +40,7 @@ type StreamOptions struct {
 type StreamResult struct {
 	Opened  time.Time // when the stream was first opened
 	Expired bool      // the stream no longer has its oldest messages
+	Dated   DatedRejections
 }
 
 // TooLargeError indicates that a stream exceeds StreamOptions.MaxMessages.
@@ -113,7 +114,7 @@ type streamReader struct {
 
 // begin records the state of the stream when it is first opened.
 func (s *streamReader) begin(now time.Time, info stream.Info) {
-	s.result = StreamResult{Opened: now, Expired: info.First > 1}
+	s.result = StreamResult{Opened: now, Expired: info.First > 1, Dated: DatedRejections{}}
 	s.position.Stream = info.Name
 	s.position.Created = info.Created
 	s.position.Subjects = info.Filter
@@ -166,6 +167,9 @@ func (s *streamReader) applyMessages(ctx context.Context, info stream.Info) erro
 					return fmt.Errorf("BUG: %w", err)
 				}
 				s.set.Apply(m.Time, &e, reject)
+				if reject != nil {
+					s.result.Dated.add(s.set.Clock(), reject)
+				}
 			}
 			s.position.Applied = stream.NewApplied(m, s.position.Count+1)
 			if !s.Until.IsZero() && time.Unix(0, s.set.Clock()).After(s.Until) {
