@@ -1,12 +1,11 @@
 package rules
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
+	"math"
+	"reflect"
+	"regexp"
 	"slices"
-	"strings"
-	"sync"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -67,81 +66,6 @@ const (
 	botChannelPrefix = "Bot {{ $labels.bot }} on {{ $labels.channel }}: "
 )
 
-type labelWithValue struct {
-	metric.Label
-	value string
-}
-
-// labels returns the labels that the override matches on, with their values.
-func (o *Override) labels() []labelWithValue {
-	return slices.DeleteFunc([]labelWithValue{{metric.Bot, o.Bot}, {metric.Channel, o.Channel}},
-		func(l labelWithValue) bool { return l.value == "" })
-}
-
-// overlaps reports whether the two overrides can apply to the same (bot, channel) pair.
-func (o *Override) overlaps(other *Override) bool {
-	same := func(a, b string) bool { return a == "" || b == "" || a == b }
-	return same(o.Bot, other.Bot) && same(o.Channel, other.Channel)
-}
-
-// addAlert fills in an alert's default fields and adds it to the generated rules, unless it is
-// disabled.
-func (sel selection) addAlert(a Alert) {
-	if a.Settings == nil {
-		a.Settings = sel.settings
-	}
-	a.Key = sel.spec.key
-	a.Name = cmp.Or(sel.spec.name, sel.spec.key)
-	a.Common = a.Settings.common()
-	if a.Disabled {
-		return
-	}
-	if a.pending != nil {
-		a.For = *a.pending
-	}
-	a.Suffix = strings.Join(strings.Fields(a.Window+a.Suffix+" "+sel.override), " ")
-	a.Module = cmp.Or(a.Module, moduleOf(a.Expr))
-	// Dashboards use the module label to select their alerts, and to link from an alert to its
-	// dashboard.
-	own := a.Labels
-	a.Labels = map[string]string{"module": strings.TrimPrefix(collectors.DashboardOf(a.Module), "bot-"), "window": a.Window,
-		"override": sel.override}
-	maps.Copy(a.Labels, own)
-	maps.DeleteFunc(a.Labels, func(_, value string) bool { return value == "" })
-	by := perJob
-	if slices.Contains(a.Expr.Labels(), metric.Bot.Name) {
-		a.KeepFiring = max(a.KeepFiring, sel.cfg.KeepFiring)
-		by = perBot
-	}
-	if a.Dashboard == nil {
-		a.Dashboard = by
-	}
-	a.Expr = sel.withoutOverridden(a.Expr)
-	for _, text := range []*string{&a.Summary, &a.Description, &a.Threshold} {
-		// Round percentages to two digits, because small samples do not support more.
-		*text = strings.ReplaceAll(expandSettings(*text, a.Settings), "$value | humanizePercentage", "$value | "+percentFormat)
-	}
-	var err error
-	if a.expr, err = a.Expr.PromQL(); err != nil {
-		sel.errs = append(sel.errs, fmt.Errorf("failed to build the query of alert %s: %w", a.Name, err))
-	}
-	sel.alerts = append(sel.alerts, &a)
-}
-
-// withoutOverridden removes the series of the bots and channels that other rules cover.
-func (sel selection) withoutOverridden(e promql.Expr) promql.Expr {
-	for _, o := range sel.except {
-		overridden := promql.Number(1).Func("vector")
-		on := []metric.Label{}
-		for _, l := range o.labels() {
-			overridden = overridden.WithLabel(l.Label, l.value)
-			on = append(on, l.Label)
-		}
-		e = e.Unless(overridden, on...)
-	}
-	return e
-}
-
 // Limit describes the alerts on a KPI for dashboards. At is the threshold, Quantile is set if the
 // threshold applies to a quantile, and MinCount is the smallest sample that the alert requires.
 type Limit struct {
@@ -159,17 +83,6 @@ type OverriddenLimit struct {
 
 // Limits returns the alert thresholds by KPI name. It includes disabled alerts.
 func Limits(cfg Config) map[string]Limit { return buildAlerts(cfg).limits }
-
-// AlertRules returns the rules of the enabled alerts. Unlike [Rules], it does not validate cfg.
-func AlertRules(cfg Config) []*Alert { return buildAlerts(cfg).alerts }
-
-func buildAlerts(cfg Config) *builder {
-	b := newBuilder(cfg)
-	for _, r := range alertSpecs() {
-		r.addRules(b, r)
-	}
-	return b
-}
 
 // recordLimit stores the threshold that the current alert applies to a KPI, so that dashboards can
 // draw it. An alert without a fixed threshold passes 0, which only links the alert to the KPI.
@@ -190,15 +103,36 @@ func (sel selection) recordLimit(k collectors.KPI, at, quantile, minCount float6
 	sel.limits[k.Name] = l
 }
 
-// catalog caches the metric catalog, which takes a few milliseconds to build.
-var catalog = sync.OnceValue(collectors.Catalog)
+// settingPlaceholder matches a reference to a setting in an alert text. For example, {window}
+// expands to "1h", {window:words} to "hour", {window:amount} to "1 hour" and {above:percent} to
+// "30%".
+var settingPlaceholder = regexp.MustCompile(`\{([a-z_]+)(?::([a-z]+))?\}`)
 
-// moduleOf returns the module of an expression's first metric, which for a ratio is the numerator.
-func moduleOf(e promql.Expr) string {
-	for _, m := range catalog() {
-		if len(e.Defs()) > 0 && slices.Contains(m.Defs, e.Defs()[0]) {
-			return m.Name
+// expandSettings replaces the setting placeholders in an alert text.
+func expandSettings(text string, s settings) string {
+	return settingPlaceholder.ReplaceAllStringFunc(text, func(match string) string {
+		m := settingPlaceholder.FindStringSubmatch(match)
+		v := reflect.ValueOf(s)
+		for _, f := range reflect.VisibleFields(v.Type()) {
+			if f.Tag.Get("yaml") != m[1] {
+				continue
+			}
+			switch value := v.FieldByIndex(f.Index).Interface().(type) {
+			case Duration:
+				return map[string]string{"": value.String(), "words": value.words(), "amount": value.amount()}[m[2]]
+			case float64:
+				return map[string]string{"": formatNumber(value), "percent": formatPercent(value)}[m[2]]
+			}
 		}
-	}
-	return "exporter"
+		panic("BUG: no setting " + match)
+	})
 }
+
+// round rounds to four decimals, which is precise enough for a threshold.
+func round(v float64) float64 { return math.Round(v*1e4) / 1e4 }
+
+// formatNumber formats a threshold for alert texts.
+func formatNumber(v float64) string { return fmt.Sprint(round(v)) }
+
+// formatPercent formats a ratio as a percentage for alert texts.
+func formatPercent(v float64) string { return fmt.Sprint(round(100*v)) + "%" }

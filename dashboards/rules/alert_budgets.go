@@ -3,7 +3,6 @@ package rules
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,43 +12,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
-
-// Budget limits the LLM cost per calendar month, for one bot, for the series that Match selects, or
-// for all bots if neither is set.
-type Budget struct {
-	Bot      Name   `yaml:"bot,omitempty"`
-	Match    string `yaml:"match,omitempty"`
-	Amount   Amount `yaml:"amount"`
-	Currency string `yaml:"currency,omitempty"`
-}
-
-var currencyCode = regexp.MustCompile(`^([A-Z]{3})?$`)
-
-// CheckCurrency returns an error unless code is a three-letter currency code or empty. An empty
-// code means the default currency of events.
-func CheckCurrency(code string) error {
-	return errorIf("currency", code, !currencyCode.MatchString(code), "a currency code of three capital letters, such as USD")
-}
-
-// coversSameCost reports whether two budgets differ at most in their amounts.
-func (b Budget) coversSameCost(o Budget) bool {
-	b.Amount = o.Amount
-	b.Currency = cmp.Or(b.Currency, event.DefaultCurrency)
-	o.Currency = cmp.Or(o.Currency, event.DefaultCurrency)
-	return b == o
-}
-
-// validate returns an error that identifies the first invalid setting.
-func (b Budget) validate() error {
-	match, err := promql.Matchers(b.Match)
-	return cmp.Or(
-		errorIf("amount", b.Amount, b.Amount <= 0, "a number above 0, such as 500"),
-		CheckCurrency(b.Currency),
-		errorIf("match", b.Match, err != nil, `label matchers such as 'provider="openai"'`),
-		errorIf("match", b.Match, b.Bot != "" && match != "",
-			fmt.Sprintf("either bot or match, so remove the bot setting and add bot=%q to match", b.Bot)),
-	)
-}
 
 // withExampleBudget adds a budget if c has none, so that the generated documentation includes the
 // budget alerts.

@@ -10,71 +10,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// groupLabels returns the labels that a count is grouped by. These are the target labels, then bot and channel if
-// the metric has them, and then the given extra labels.
-func groupLabels(target []metric.Label, c collectors.Count, per []metric.Label) []metric.Label {
-	if c.Series[0].Metric.PerPair() {
-		return slices.Concat(target, []metric.Label{metric.Bot, metric.Channel}, per)
-	}
-	return slices.Concat(target, per)
-}
-
-// baselineWindow is a week that is sampled hourly. A baseline needs no more precision, and a rule that
-// read every sample of a week each minute would cost as much as all other rules together.
-const baselineWindow promql.Window = "7d:1h"
-
-// count returns a query for a count over a window. The parameter "ago" shifts the window into the
-// past.
-func (sel selection) count(c collectors.Count, w, ago Duration, per ...metric.Label) promql.Expr {
-	var before promql.Window
-	if ago > 0 {
-		before = ago.window()
-	}
-	if ago > 0 && w == week {
-		return sel.scope.Count(c, baselineWindow, before, groupLabels(sel.perInstallation(), c, per)...)
-	}
-	return sel.scope.Count(c, w.window(), before, groupLabels(sel.perInstallation(), c, per)...)
-}
-
-func (sel selection) ratio(k collectors.KPI, w, ago Duration, per ...metric.Label) promql.Expr {
-	return sel.count(k.Numerator, w, ago, per...).Div(sel.count(k.Denominator, w, ago, per...))
-}
-
-// scaledRatio returns a KPI's ratio multiplied by factor.
-func (sel selection) scaledRatio(factor float64, k collectors.KPI, w, ago Duration) promql.Expr {
-	part := sel.scope.ZeroIfMissing(k, sel.count(k.Numerator, w, ago), w.window(), sel.perBot()...)
-	return promql.Number(factor).Mul(part).Div(sel.count(k.Denominator, w, ago))
-}
-
-// withMinCount keeps an alert from firing on too few events. It keeps only the series for which the
-// given count reaches minCount in the window.
-func (sel selection) withMinCount(e promql.Expr, c collectors.Count, w, ago Duration, minCount float64, per ...metric.Label) promql.Expr {
-	return e.And(sel.count(c, w, ago, per...).Where(">=", minCount))
-}
-
-// withMinCountInBoth is like withMinCount for alerts that compare two periods. The KPI's
-// denominator must reach minCount both in the current window and in the baseline window just before
-// it.
-func (sel selection) withMinCountInBoth(e promql.Expr, k collectors.KPI, w, before Duration,
-	minCount float64, per ...metric.Label) promql.Expr {
-	return sel.withMinCount(sel.withMinCount(e, k.Denominator, w, 0, minCount, per...), k.Denominator, before, w, minCount, per...)
-}
-
-// existedAgo returns a query that has a result if the count's series already existed the given time
-// ago. Alerts use it to avoid treating a partly covered window as complete.
-func (sel selection) existedAgo(c collectors.Count, ago Duration, per ...metric.Label) promql.Expr {
-	earlier := sel.scope.Series(c.Series[0]).Ago(ago.window()).EachOver("last_over_time", hour.window())
-	return earlier.Sum(groupLabels(sel.perInstallation(), c, per)...)
-}
-
-// minCountAround returns a query for how many events there were, at the least, around an earlier
-// time, such as this time yesterday. It takes the smallest count among the windows that end within
-// 90 minutes of that time. The margin is needed because daylight saving time shifts user activity
-// by an hour.
-func (sel selection) minCountAround(c collectors.Count, w, ago Duration) promql.Expr {
-	return sel.count(c, w, 0).OverAgo("min_over_time", (3 * hour).window(), (30 * minute).window(), (ago - 90*minute).window())
-}
-
 // shareAlert builds alerts on a KPI that is a ratio, such as the handover rate.
 type shareAlert struct {
 	kpi     collectors.KPI
@@ -234,11 +169,4 @@ func (a quantileAlert) high(sel selection, s Quantile) {
 		Threshold: fmt.Sprintf("the %s %s in the last %s is above %s. That period must have at least %s %s",
 			p, a.name, s.Window, s.Above, formatNumber(s.MinCount), a.counted),
 	})
-}
-
-// countAbove returns an alert condition that is true if a count exceeds its threshold.
-func countAbove(count collectors.Count, per ...metric.Label) func(selection, Count) promql.Expr {
-	return func(sel selection, s Count) promql.Expr {
-		return sel.count(count, s.Window, 0, per...).Where(">", s.Above)
-	}
 }

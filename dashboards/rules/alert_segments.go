@@ -11,16 +11,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// SegmentRise configures the alert on a segment whose rates are far above its own earlier rates. The
-// settings after Adaptive configure the comparison with the previous week.
-type SegmentRise struct {
-	Common   `yaml:",inline"`
-	Adaptive `yaml:",inline"`
-	Windows  []Duration `yaml:"windows" doc:"Time windows to compare with the previous week. Longer windows cover the segments with fewer chats."`
-	Margin   float64    `yaml:"margin" most:"1" doc:"Tolerated rise in the square root of a rate. With 0.15, a rate of 10% may rise to 22%."`
-	MinCount float64    `yaml:"min_count" doc:"Minimum number of affected chats. A higher value raises the threshold for small samples."`
-}
-
 func segmentAlert() alertSpec {
 	return alert("BotSegmentUnhealthy", SegmentRise{
 		Common: Common{Severity: warning, For: 15 * minute}, Adaptive: automatic,

@@ -5,39 +5,11 @@ import (
 	"fmt"
 	"time"
 
-	"go.yaml.in/yaml/v3"
-
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/configfile"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
-
-// NoTraffic configures the alert on missing user messages at a time that usually has some.
-type NoTraffic struct {
-	Common     `yaml:",inline"`
-	Window     Duration `yaml:"window" doc:"How long the bot must receive no user messages."`
-	Above      float64  `yaml:"above" doc:"window applies to bots that usually get more user messages per hour than this."`
-	BusyWindow Duration `yaml:"busy_window" doc:"Like window, for busy bots."`
-	BusyAbove  float64  `yaml:"busy_above" doc:"busy_window applies to bots that usually get more user messages per hour than this."`
-
-	SmallWindow Duration `yaml:"small_window" doc:"Like window, for low-traffic bots. Fires with the next lower severity."`
-	SmallAbove  float64  `yaml:"small_above" doc:"small_window applies to bots that usually get more user messages per hour than this."`
-	QuietWindow Duration `yaml:"quiet_window" doc:"Like window, in days, for bots with few chats. Fires with the next lower severity."`
-	QuietAbove  float64  `yaml:"quiet_above" doc:"A day counts toward quiet_window if it had more messages than this a week earlier."`
-
-	LowVolume float64 `yaml:"low_volume" deprecated:"0.2.0"`
-	Weeks     int     `yaml:"weeks" deprecated:"0.2.0" doc:"The alert looks back two weeks at most."`
-	MuteDays  []Date  `yaml:"mute_days" doc:"Dates on which the alert does not fire, such as 2026-04-06, or 12-25 for every year."`
-	TimeZone  string  `yaml:"time_zone" doc:"IANA time zone for mute_days, such as Europe/Rome."`
-}
-
-func (s NoTraffic) validate() error {
-	_, err := configfile.Zone(s.TimeZone, time.LoadLocation)
-	return cmp.Or(s.Common.validate(), errorIf("quiet_window", s.QuietWindow, s.QuietWindow%day != 0,
-		"a whole number of days, such as 3d"),
-		errorIf("time_zone", s.TimeZone, err != nil, "an IANA time zone, such as Europe/Rome"))
-}
 
 // trafficStopped adds the rules for BotTrafficStopped. The alert fires if a bot gets no user
 // messages, although it had enough of them at the same time yesterday or a week ago.
@@ -129,34 +101,6 @@ func (t trafficAlert) unlessMuted(e promql.Expr, w Duration) promql.Expr {
 		e = e.UnlessAny(d.during(t.s.TimeZone, 0)).UnlessAny(d.during(t.s.TimeZone, max(w, t.s.Window)))
 	}
 	return e
-}
-
-// Date is a calendar date. If Year is 0, the date recurs every year.
-type Date struct {
-	Year  int
-	Month time.Month
-	Day   int
-}
-
-// UnmarshalYAML parses a date such as 2026-04-06, or a recurring date such as 12-25.
-func (d *Date) UnmarshalYAML(n *yaml.Node) error {
-	t, err := time.Parse(time.DateOnly, n.Value)
-	if err != nil {
-		t, err = time.Parse("01-02", n.Value)
-	}
-	if err != nil {
-		return fmt.Errorf("line %d: invalid date %q; expected a date such as 2026-04-06, or 12-25 for every year", n.Line, n.Value)
-	}
-	*d = Date{t.Year(), t.Month(), t.Day()}
-	return nil
-}
-
-// MarshalYAML formats the date in the syntax that UnmarshalYAML accepts.
-func (d Date) MarshalYAML() (any, error) {
-	if d.Year == 0 {
-		return fmt.Sprintf("%02d-%02d", d.Month, d.Day), nil
-	}
-	return fmt.Sprintf("%04d-%02d-%02d", d.Year, d.Month, d.Day), nil
 }
 
 // during returns an expression that has a result while it is this date in the given time zone. The

@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"cmp"
-	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -10,8 +8,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/bot-exporter/bot-exporter/collectors/configfile"
-	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
@@ -63,22 +60,22 @@ type Override struct {
 	decode func(any) error
 }
 
-// Name is a bot name, normalized like the names in events.
-type Name string
-
-// UnmarshalYAML decodes a name with [configfile.Name].
-func (s *Name) UnmarshalYAML(n *yaml.Node) error {
-	name, ok := configfile.Name(n)
-	if !ok {
-		return newTypeError(n, "name")
-	}
-	*s = Name(name)
-	return nil
+type labelWithValue struct {
+	metric.Label
+	value string
 }
 
-// NormalName returns a name as the exporter writes it in labels. A name that has only whitespace is returned unchanged, so that it
-// matches nothing: an empty name in an override would match everything.
-func NormalName(name string) string { return cmp.Or(event.Normalize(name), name) }
+// labels returns the labels that the override matches on, with their values.
+func (o *Override) labels() []labelWithValue {
+	return slices.DeleteFunc([]labelWithValue{{metric.Bot, o.Bot}, {metric.Channel, o.Channel}},
+		func(l labelWithValue) bool { return l.value == "" })
+}
+
+// overlaps reports whether the two overrides can apply to the same (bot, channel) pair.
+func (o *Override) overlaps(other *Override) bool {
+	same := func(a, b string) bool { return a == "" || b == "" || a == b }
+	return same(o.Bot, other.Bot) && same(o.Channel, other.Channel)
+}
 
 // Defaults returns the default configuration.
 func Defaults() Config {
@@ -183,25 +180,4 @@ func Deprecated(prefix string, settings, defaults any) (list []string) {
 		}
 	}
 	return list
-}
-
-// validate returns an error that identifies the first invalid setting. Alert settings are checked later,
-// when their rules are built.
-func (c Config) validate() error {
-	for i := range c.Overrides {
-		if o := &c.Overrides[i]; o.Bot == "" && o.Channel == "" {
-			return fmt.Errorf("overrides[%d]: missing bot or channel; set at least one of them", i)
-		}
-	}
-	for i, b := range c.Budgets {
-		if err := b.validate(); err != nil {
-			return fmt.Errorf("budgets[%d].%w", i, err)
-		}
-		if slices.ContainsFunc(c.Budgets[:i], b.coversSameCost) {
-			return fmt.Errorf("budgets[%d]: duplicate budget for the same bot or match and the same currency; remove one of the two", i)
-		}
-	}
-	return cmp.Or(c.validateInstallation(), checkWindows(c.Windows),
-		errorIf("held_above", c.HeldAbove, c.HeldAbove < 0, "0 or a positive number"),
-		errorIf("confidence", c.Confidence, c.Confidence <= 0 || c.Confidence >= 1, "a number above 0 and below 1, such as 0.95"))
 }

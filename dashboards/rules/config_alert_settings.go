@@ -2,12 +2,10 @@ package rules
 
 import (
 	"cmp"
-	"fmt"
-	"math"
-	"reflect"
-	"regexp"
 	"slices"
-	"strconv"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/configfile"
 )
 
 // settings is implemented by the settings struct of every alert.
@@ -104,6 +102,16 @@ type LastWeek struct {
 	MinCount float64  `yaml:"min_count" doc:"Minimum sample size, both in the window and in the previous week."`
 }
 
+// SegmentRise configures the alert on a segment whose rates are far above its own earlier rates. The
+// settings after Adaptive configure the comparison with the previous week.
+type SegmentRise struct {
+	Common   `yaml:",inline"`
+	Adaptive `yaml:",inline"`
+	Windows  []Duration `yaml:"windows" doc:"Time windows to compare with the previous week. Longer windows cover the segments with fewer chats."`
+	Margin   float64    `yaml:"margin" most:"1" doc:"Tolerated rise in the square root of a rate. With 0.15, a rate of 10% may rise to 22%."`
+	MinCount float64    `yaml:"min_count" doc:"Minimum number of affected chats. A higher value raises the threshold for small samples."`
+}
+
 // ShareDrop configures an alert on a ratio that fell to a fraction of its value yesterday and last
 // week.
 type ShareDrop struct {
@@ -124,6 +132,32 @@ type NoAnswers struct {
 
 	Quiet      Duration `yaml:"quiet_window" doc:"Like window, for bots with few chats a day. Fires with the next lower severity."`
 	QuietCount float64  `yaml:"quiet_min_count" doc:"Minimum number of user messages during quiet_window."`
+}
+
+// NoTraffic configures the alert on missing user messages at a time that usually has some.
+type NoTraffic struct {
+	Common     `yaml:",inline"`
+	Window     Duration `yaml:"window" doc:"How long the bot must receive no user messages."`
+	Above      float64  `yaml:"above" doc:"window applies to bots that usually get more user messages per hour than this."`
+	BusyWindow Duration `yaml:"busy_window" doc:"Like window, for busy bots."`
+	BusyAbove  float64  `yaml:"busy_above" doc:"busy_window applies to bots that usually get more user messages per hour than this."`
+
+	SmallWindow Duration `yaml:"small_window" doc:"Like window, for low-traffic bots. Fires with the next lower severity."`
+	SmallAbove  float64  `yaml:"small_above" doc:"small_window applies to bots that usually get more user messages per hour than this."`
+	QuietWindow Duration `yaml:"quiet_window" doc:"Like window, in days, for bots with few chats. Fires with the next lower severity."`
+	QuietAbove  float64  `yaml:"quiet_above" doc:"A day counts toward quiet_window if it had more messages than this a week earlier."`
+
+	LowVolume float64 `yaml:"low_volume" deprecated:"0.2.0"`
+	Weeks     int     `yaml:"weeks" deprecated:"0.2.0" doc:"The alert looks back two weeks at most."`
+	MuteDays  []Date  `yaml:"mute_days" doc:"Dates on which the alert does not fire, such as 2026-04-06, or 12-25 for every year."`
+	TimeZone  string  `yaml:"time_zone" doc:"IANA time zone for mute_days, such as Europe/Rome."`
+}
+
+func (s NoTraffic) validate() error {
+	_, err := configfile.Zone(s.TimeZone, time.LoadLocation)
+	return cmp.Or(s.Common.validate(), errorIf("quiet_window", s.QuietWindow, s.QuietWindow%day != 0,
+		"a whole number of days, such as 3d"),
+		errorIf("time_zone", s.TimeZone, err != nil, "an IANA time zone, such as Europe/Rome"))
 }
 
 // Score configures an alert on a low average CSAT rating.
@@ -196,130 +230,4 @@ type Usage struct {
 type Recent struct {
 	Common   `yaml:",inline"`
 	Lookback Duration `yaml:"lookback" doc:"How much history the alert examines."`
-}
-
-// Removed holds the settings of an alert that no longer exists. They have no effect, so any value is accepted.
-type Removed struct{ Value any }
-
-func (Removed) common() Common  { return Common{} }
-func (Removed) validate() error { return nil }
-
-// UnmarshalYAML accepts any value.
-func (r *Removed) UnmarshalYAML(decode func(any) error) error {
-	// A per-bot override shares Value with the general settings. Clear it first, so that decoding
-	// does not change those settings too.
-	r.Value = nil
-	return decode(&r.Value)
-}
-
-// MarshalYAML writes the value that was read.
-func (r Removed) MarshalYAML() (any, error) { return r.Value, nil }
-
-// settingPlaceholder matches a reference to a setting in an alert text. For example, {window}
-// expands to "1h", {window:words} to "hour", {window:amount} to "1 hour" and {above:percent} to
-// "30%".
-var settingPlaceholder = regexp.MustCompile(`\{([a-z_]+)(?::([a-z]+))?\}`)
-
-// expandSettings replaces the setting placeholders in an alert text.
-func expandSettings(text string, s settings) string {
-	return settingPlaceholder.ReplaceAllStringFunc(text, func(match string) string {
-		m := settingPlaceholder.FindStringSubmatch(match)
-		v := reflect.ValueOf(s)
-		for _, f := range reflect.VisibleFields(v.Type()) {
-			if f.Tag.Get("yaml") != m[1] {
-				continue
-			}
-			switch value := v.FieldByIndex(f.Index).Interface().(type) {
-			case Duration:
-				return map[string]string{"": value.String(), "words": value.words(), "amount": value.amount()}[m[2]]
-			case float64:
-				return map[string]string{"": formatNumber(value), "percent": formatPercent(value)}[m[2]]
-			}
-		}
-		panic("BUG: no setting " + match)
-	})
-}
-
-// round rounds to four decimals, which is precise enough for a threshold.
-func round(v float64) float64 { return math.Round(v*1e4) / 1e4 }
-
-// formatNumber formats a threshold for alert texts.
-func formatNumber(v float64) string { return fmt.Sprint(round(v)) }
-
-// formatPercent formats a ratio as a percentage for alert texts.
-func formatPercent(v float64) string { return fmt.Sprint(round(100*v)) + "%" }
-
-// checkSettings returns an error for the first invalid setting of an alert. Unless a struct tag
-// specifies otherwise, durations must be at least a minute and numbers must not be negative.
-func checkSettings(s settings) error {
-	err := s.validate()
-	v := reflect.ValueOf(s)
-	for _, f := range reflect.VisibleFields(v.Type()) {
-		if err != nil {
-			break
-		}
-		name := f.Tag.Get("yaml")
-		switch value := v.FieldByIndex(f.Index).Interface().(type) {
-		case Adaptive:
-			err = value.check()
-		case Duration:
-			err = errorIf(name, value, value < minute && f.Tag.Get("least") == "", "a duration of at least 1m")
-		case []Duration:
-			err = checkWindows(value)
-		case int:
-			err = errorIf(name, value, value < 1, "a number of at least 1")
-		case float64:
-			err = rangeOf(f).check(name, value)
-		}
-	}
-	return err
-}
-
-// valueRange is the valid range of a numeric setting, as defined by the struct tags "least" and
-// "most".
-type valueRange struct {
-	min, max float64
-	lenient  bool // if true, out-of-range values cause only a warning, for compatibility; negative values remain errors
-}
-
-func rangeOf(f reflect.StructField) valueRange {
-	r := valueRange{max: math.Inf(1), lenient: f.Tag.Get("lenient") != ""}
-	r.min, _ = strconv.ParseFloat(f.Tag.Get("least"), 64) // 0 if there is no tag
-	if most, err := strconv.ParseFloat(f.Tag.Get("most"), 64); err == nil {
-		r.max = most
-	}
-	return r
-}
-
-// excludes reports whether a value is outside the range. It returns false for NaN.
-func (r valueRange) excludes(value float64) bool { return value < r.min || value > r.max }
-
-func (r valueRange) String() string {
-	if r.min == 0 && r.max == 1 {
-		return "between 0 and 1, such as 0.3 for 30%"
-	}
-	return fmt.Sprintf("between %v and %v", r.min, r.max)
-}
-
-// check returns an error if a value is negative, or if it is out of range and the range is not
-// lenient.
-func (r valueRange) check(name string, value float64) error {
-	if math.IsInf(r.max, 1) {
-		return errorIf(name, value, value < 0, "0 or a positive number")
-	}
-	outOfRange := !r.lenient && r.excludes(value)
-	return errorIf(name, value, value < 0 || outOfRange, "a number "+r.String())
-}
-
-// errorIf returns an error about a setting if the condition is true, and nil otherwise. The error
-// names the setting, its value and the expected values.
-func errorIf(setting string, value any, invalid bool, expected string) error {
-	if !invalid {
-		return nil
-	}
-	return fmt.Errorf("%s: invalid value %v; expected %s", setting, quoteText(value), expected)
-}
-
-func checkWindows(list []Duration) error {
-	return errorIf("windows", list, len(list) == 0 || slices.Min(list) < minute, "one or more durations of at least 1m, such as [1h, 1d]")
 }

@@ -2,14 +2,10 @@ package rules
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"go.yaml.in/yaml/v3"
-
-	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
 // Paths of the generated files, relative to the output directory.
@@ -28,63 +24,6 @@ const (
 		"# This file is generated; do not edit. To change a setting, copy it into your dashboards.yml,\n" +
 		"# and pass that file to \"bot-dashboards generate --config.file\". README.md links to the steps and to the alert conditions.\n"
 )
-
-// builder collects the rules of all modules.
-type builder struct {
-	given   Config // with the sensitivities as the user wrote them
-	cfg     Config // with the settings resolved that depend on other settings
-	scope   promql.Scope
-	module  string
-	records []Record
-	alerts  []*Alert
-	limits  map[string]Limit // keyed by KPI name
-	errs    []error
-
-	asIfTuned bool // build the rules that only changed settings select, in order to document them
-}
-
-func newBuilder(cfg Config) *builder {
-	given := cfg
-	given.Alerts = cfg.Alerts.propagateDisabled()
-	given.Overrides = slices.Clone(cfg.Overrides)
-	cfg.Alerts = cfg.Alerts.resolveSensitivity().propagateDisabled()
-	cfg.Overrides = slices.Clone(cfg.Overrides)
-	for i := range cfg.Overrides {
-		given.Overrides[i].Alerts = cfg.Overrides[i].Alerts.propagateDisabled()
-		cfg.Overrides[i].Alerts = cfg.Overrides[i].Alerts.resolveSensitivity().propagateDisabled()
-	}
-	cfg.markStandalone()
-	b := &builder{given: given, cfg: cfg, scope: promql.Rules(), limits: map[string]Limit{}}
-	if s := strings.TrimSpace(cfg.Selector); s != "" {
-		b.scope.Target = []string{s}
-	}
-	b.scope.Replicas = cfg.ReplicaLabels()
-	b.scope.Installation = cfg.InstallationLabels()
-	b.scope.Anchored = cfg.Anchored
-	return b
-}
-
-// ReplicaLabels returns the target labels in which replicas differ, or nil if all exporters are
-// summed.
-func (c Config) ReplicaLabels() []string {
-	if len(c.Replicas) == 0 {
-		return nil
-	}
-	labels := []string{"instance", "pod"}
-	for _, l := range c.Replicas {
-		if !slices.Contains(labels, l) {
-			labels = append(labels, l)
-		}
-	}
-	return labels
-}
-
-func (b *builder) build() ([]Record, []*Alert, error) {
-	if err := errors.Join(b.errs...); err != nil {
-		return nil, nil, err
-	}
-	return b.records, b.alerts, nil
-}
 
 // Rules builds all recording rules and alerts.
 func Rules(cfg Config) ([]Record, []*Alert, error) {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -174,35 +173,5 @@ func (a *Alert) annotations(cfg Config, labels string, text func(string) string)
 		"description":   text(a.Description + cfg.installationText()),
 		"dashboard_url": link,
 		"runbook_url":   strings.TrimSuffix(cfg.RunbookURL, "/") + "/" + url.PathEscape(a.Name) + ".md",
-	}
-}
-
-// Names that Kubernetes accepts.
-var (
-	labelName     = regexp.MustCompile(`^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$`)
-	labelValue    = regexp.MustCompile(`^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$`)
-	namespaceName = regexp.MustCompile(`^([a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)?$`)
-)
-
-// checkMetadata removes the labels and the namespace that would make Kubernetes reject the PrometheusRule. It keeps a value that
-// contains a variable, because a tool such as envsubst or Helm may replace the variable before the manifest is applied.
-func (c *Config) checkMetadata(w *Warnings) {
-	keep := func(setting, value, remedy string) bool {
-		if strings.Contains(value, "$") || strings.Contains(value, "{{") {
-			w.Add(setting, value, "Kubernetes rejects the PrometheusRule unless you replace the variable before you apply it")
-			return true
-		}
-		w.Add(setting, value, "it is left out of the PrometheusRule because Kubernetes would reject it; "+remedy)
-		return false
-	}
-	for _, name := range slices.Sorted(maps.Keys(c.Labels)) {
-		valid := labelName.MatchString(name) && labelValue.MatchString(c.Labels[name])
-		if !valid && !keep("an entry of rules.labels", name+": "+c.Labels[name],
-			"use up to 63 letters, digits, -, _ and . in the name and in the value, such as team: shop-bots") {
-			delete(c.Labels, name)
-		}
-	}
-	if !namespaceName.MatchString(c.Namespace) && !keep("rules.namespace", c.Namespace, "use up to 63 lower-case letters, digits and -") {
-		c.Namespace = ""
 	}
 }

@@ -1,0 +1,206 @@
+package rules
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+)
+
+// builder collects the rules of all modules.
+type builder struct {
+	given   Config // with the sensitivities as the user wrote them
+	cfg     Config // with the settings resolved that depend on other settings
+	scope   promql.Scope
+	module  string
+	records []Record
+	alerts  []*Alert
+	limits  map[string]Limit // keyed by KPI name
+	errs    []error
+
+	asIfTuned bool // build the rules that only changed settings select, in order to document them
+}
+
+func newBuilder(cfg Config) *builder {
+	given := cfg
+	given.Alerts = cfg.Alerts.propagateDisabled()
+	given.Overrides = slices.Clone(cfg.Overrides)
+	cfg.Alerts = cfg.Alerts.resolveSensitivity().propagateDisabled()
+	cfg.Overrides = slices.Clone(cfg.Overrides)
+	for i := range cfg.Overrides {
+		given.Overrides[i].Alerts = cfg.Overrides[i].Alerts.propagateDisabled()
+		cfg.Overrides[i].Alerts = cfg.Overrides[i].Alerts.resolveSensitivity().propagateDisabled()
+	}
+	cfg.markStandalone()
+	b := &builder{given: given, cfg: cfg, scope: promql.Rules(), limits: map[string]Limit{}}
+	if s := strings.TrimSpace(cfg.Selector); s != "" {
+		b.scope.Target = []string{s}
+	}
+	b.scope.Replicas = cfg.ReplicaLabels()
+	b.scope.Installation = cfg.InstallationLabels()
+	b.scope.Anchored = cfg.Anchored
+	return b
+}
+
+func (b *builder) build() ([]Record, []*Alert, error) {
+	if err := errors.Join(b.errs...); err != nil {
+		return nil, nil, err
+	}
+	return b.records, b.alerts, nil
+}
+
+// AlertRules returns the rules of the enabled alerts. Unlike [Rules], it does not validate cfg.
+func AlertRules(cfg Config) []*Alert { return buildAlerts(cfg).alerts }
+
+func buildAlerts(cfg Config) *builder {
+	b := newBuilder(cfg)
+	for _, r := range alertSpecs() {
+		r.addRules(b, r)
+	}
+	return b
+}
+
+// selection is the context for building an alert's rules for a subset of bots and channels. Each
+// override in the configuration gets its own selection. One more selection covers all remaining
+// bots and channels, and uses the general settings.
+type selection struct {
+	*builder
+	spec     alertSpec
+	settings settings
+	scope    promql.Scope
+	override string // the override's bot and channel, or empty
+	except   []*Override
+}
+
+// addWithOverrides builds an alert's rules once with the general settings, and once for each
+// override that changes them.
+func addWithOverrides[S settings](b *builder, spec alertSpec, form func(selection, S)) {
+	rest := selection{builder: b, spec: spec, scope: b.scope}
+	all := Settings[S](b.cfg.Alerts, spec.key)
+	var own []func()
+	add := func(sel selection, where string, s S) {
+		if err := checkSettings(s); err != nil {
+			b.errs = append(b.errs, fmt.Errorf("%salerts.%s.%w", where, spec.key, err))
+			return
+		}
+		sel.settings = s
+		form(sel, s)
+	}
+	for _, i := range b.overrideOrder(spec.key) {
+		o := &b.cfg.Overrides[i]
+		changed, ok := o.Alerts[spec.key].(S)
+		if !ok || reflect.DeepEqual(changed, all) {
+			continue
+		}
+		sel := selection{builder: b, spec: spec, scope: b.scope, override: strings.TrimSpace(o.Bot + " " + o.Channel)}
+		for _, earlier := range rest.except {
+			if o.overlaps(earlier) {
+				sel.except = append(sel.except, earlier)
+			}
+		}
+		for _, l := range o.labels() {
+			sel.scope.BotChannel = append(sel.scope.BotChannel, fmt.Sprintf("%s=%q", l.Name, l.value))
+		}
+		own = append(own, func() { add(sel, fmt.Sprintf("overrides[%d].", i), changed) })
+		rest.except = append(rest.except, o)
+	}
+	add(rest, "", all)
+	for _, rules := range own {
+		rules()
+	}
+}
+
+// overrideOrder returns the indexes of the overrides in their order of precedence for an alert. An
+// override can also change an alert's sensitivity by tuning another alert. That must not hide a
+// later override that configures the alert itself.
+func (b *builder) overrideOrder(key string) []int {
+	var direct, indirect []int
+	general := b.given.Alerts[key]
+	for i, o := range b.given.Overrides {
+		if sameValues(o.Alerts[key], general) {
+			indirect = append(indirect, i)
+		} else {
+			direct = append(direct, i)
+		}
+	}
+	return slices.Concat(direct, indirect)
+}
+
+// addAlert fills in an alert's default fields and adds it to the generated rules, unless it is
+// disabled.
+func (sel selection) addAlert(a Alert) {
+	if a.Settings == nil {
+		a.Settings = sel.settings
+	}
+	a.Key = sel.spec.key
+	a.Name = cmp.Or(sel.spec.name, sel.spec.key)
+	a.Common = a.Settings.common()
+	if a.Disabled {
+		return
+	}
+	if a.pending != nil {
+		a.For = *a.pending
+	}
+	a.Suffix = strings.Join(strings.Fields(a.Window+a.Suffix+" "+sel.override), " ")
+	a.Module = cmp.Or(a.Module, moduleOf(a.Expr))
+	// Dashboards use the module label to select their alerts, and to link from an alert to its
+	// dashboard.
+	own := a.Labels
+	a.Labels = map[string]string{"module": strings.TrimPrefix(collectors.DashboardOf(a.Module), "bot-"), "window": a.Window,
+		"override": sel.override}
+	maps.Copy(a.Labels, own)
+	maps.DeleteFunc(a.Labels, func(_, value string) bool { return value == "" })
+	by := perJob
+	if slices.Contains(a.Expr.Labels(), metric.Bot.Name) {
+		a.KeepFiring = max(a.KeepFiring, sel.cfg.KeepFiring)
+		by = perBot
+	}
+	if a.Dashboard == nil {
+		a.Dashboard = by
+	}
+	a.Expr = sel.withoutOverridden(a.Expr)
+	for _, text := range []*string{&a.Summary, &a.Description, &a.Threshold} {
+		// Round percentages to two digits, because small samples do not support more.
+		*text = strings.ReplaceAll(expandSettings(*text, a.Settings), "$value | humanizePercentage", "$value | "+percentFormat)
+	}
+	var err error
+	if a.expr, err = a.Expr.PromQL(); err != nil {
+		sel.errs = append(sel.errs, fmt.Errorf("failed to build the query of alert %s: %w", a.Name, err))
+	}
+	sel.alerts = append(sel.alerts, &a)
+}
+
+// withoutOverridden removes the series of the bots and channels that other rules cover.
+func (sel selection) withoutOverridden(e promql.Expr) promql.Expr {
+	for _, o := range sel.except {
+		overridden := promql.Number(1).Func("vector")
+		on := []metric.Label{}
+		for _, l := range o.labels() {
+			overridden = overridden.WithLabel(l.Label, l.value)
+			on = append(on, l.Label)
+		}
+		e = e.Unless(overridden, on...)
+	}
+	return e
+}
+
+// catalog caches the metric catalog, which takes a few milliseconds to build.
+var catalog = sync.OnceValue(collectors.Catalog)
+
+// moduleOf returns the module of an expression's first metric, which for a ratio is the numerator.
+func moduleOf(e promql.Expr) string {
+	for _, m := range catalog() {
+		if len(e.Defs()) > 0 && slices.Contains(m.Defs, e.Defs()[0]) {
+			return m.Name
+		}
+	}
+	return "exporter"
+}
