@@ -46,6 +46,8 @@ type Alert struct {
 	linkStart string    // template for the start of the dashboard link's time range
 	shortest  Duration  // the shortest window of a rule that has several
 	pending   *Duration // replaces the setting "for"
+
+	suggestsWhy bool // the description ends with a "bot-exporter why" command
 }
 
 // Range returns the time range that a link to the alert's dashboard opens. It covers two of the

@@ -3,7 +3,6 @@ package rules
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -32,10 +31,8 @@ func budgetAlerts() []alertSpec {
 	const atRisk = "The monthly LLM budget is at risk. Either spending is on course to exceed the budget, or the forecast " +
 		"is unreliable because many LLM calls have no price or their cost is in another currency."
 	return []alertSpec{
-		perBudget("BotBudgetRunningOut", Common{Severity: warning, For: hour}, func(s spending) []Alert {
+		perBudget("BotBudgetRunningOut", Common{Severity: warning, For: hour}, func(s spending, common Common) []Alert {
 			days := promql.Number(float64(s.Amount)).Sub(s.spent(s.by...)).Per(s.perDay())
-			incomplete := s.settings.common()
-			incomplete.Severity = lowerSeverity(incomplete.Severity)
 			return []Alert{{
 				Expr: s.ifPredictable(days.Where(">", 0).Compare("<", promql.DaysLeftInMonth())),
 				Summary: "LLM budget for SUBJECT: the monthly budget of AMOUNT will run out in {{ $value | printf \"%.1f\" }} " +
@@ -46,7 +43,7 @@ func budgetAlerts() []alertSpec {
 				Threshold: "the budget will run out before the end of the month at the current rate of spending, measured over " +
 					"the last 7 days. This rule does not fire in the first 7 days of a month",
 			}, {
-				Window: week.String(), Settings: incomplete,
+				Window: week.String(), Settings: lowered(common),
 				Expr: s.unpriced(s.callsBy...).Where(">", MaxUnpricedShare),
 				Summary: "LLM budget for SUBJECT: {{ $value | humanizePercentage }} of LLM calls have no price (threshold 20%), " +
 					"so the cost is underestimated.",
@@ -57,7 +54,7 @@ func budgetAlerts() []alertSpec {
 				Meaning:   atRisk,
 				Threshold: "more than 20% of the LLM calls in the last 7d have no price",
 			}, {
-				Window: "month", Settings: incomplete,
+				Window: "month", Settings: lowered(common),
 				Expr: s.uncovered().Sum(s.by...).Where(">", 0),
 				Summary: "LLM budget for SUBJECT: a cost of {{ $value | printf \"%.6g\" }} {{ $labels.currency }} this month " +
 					"does not count toward the budget of AMOUNT.",
@@ -69,7 +66,7 @@ func budgetAlerts() []alertSpec {
 				Threshold: "calls that a budget selects have a cost in another currency this month, and no other budget covers that cost",
 			}}
 		}),
-		perBudget("BotBudgetExceeded", Common{Severity: warning}, func(s spending) []Alert {
+		perBudget("BotBudgetExceeded", Common{Severity: warning}, func(s spending, _ Common) []Alert {
 			return []Alert{{
 				Expr: s.spent(s.by...).Where(">", float64(s.Amount)),
 				Summary: "LLM budget for SUBJECT: the cost this month is {{ $value | printf \"%.2f\" }} {{ $labels.currency }}, " +
@@ -84,8 +81,9 @@ func budgetAlerts() []alertSpec {
 
 // spending builds queries for the cost that a budget covers.
 type spending struct {
-	selection
 	Budget
+	cfg     Config
+	scope   promql.Scope // selects the calls of the budget
 	cost    collectors.Count
 	by      []metric.Label // labels that costs are grouped by
 	callsBy []metric.Label // the same without the currency; never nil, because it replaces the default of Alert.Dashboard
@@ -103,10 +101,9 @@ func (s spending) spent(by ...metric.Label) promql.Expr { return s.monthCost().S
 // because of their currency, and that no other budget counts.
 func (s spending) uncovered() promql.Expr {
 	cost := s.scope.Of(collectors.LLMMonthCost).Not(collectors.Currency, s.Currency).Now()
-	all := selection{builder: s.builder, scope: s.builder.scope}
 	for _, b := range s.cfg.Budgets {
 		differentBots := s.Bot != "" && b.Bot != "" && s.Bot != b.Bot
-		if other := all.spending(b); other.Currency != s.Currency && !differentBots {
+		if other := s.cfg.spending(b); other.Currency != s.Currency && !differentBots {
 			cost = cost.Unless(other.monthCost())
 		}
 	}
@@ -150,10 +147,10 @@ func (s spending) withInstallation(e promql.Expr) promql.Expr {
 }
 
 // perBudget declares an alert whose rules are repeated for each configured budget.
-func perBudget(key string, defaults Common, form func(spending) []Alert) alertSpec {
-	return alert(key, defaults, func(sel selection, _ Common) {
+func perBudget(key string, defaults Common, form func(spending, Common) []Alert) alertSpec {
+	return alert(key, defaults, func(sel selection, common Common) {
 		for _, b := range sel.cfg.Budgets {
-			s := sel.spending(b)
+			s := sel.cfg.spending(b)
 			name := s.name()
 			subject := "bot {{ $labels.bot }}"
 			if b.Bot == "" {
@@ -161,7 +158,7 @@ func perBudget(key string, defaults Common, form func(spending) []Alert) alertSp
 			}
 			amount := strconv.FormatFloat(float64(b.Amount), 'f', -1, 64) + " " + s.Currency
 			placeholders := strings.NewReplacer("SUBJECT", subject, "AMOUNT", amount)
-			list := form(s)
+			list := form(s, common)
 			for i := range list {
 				a := &list[i]
 				if b.Bot == "" {
@@ -181,10 +178,10 @@ func perBudget(key string, defaults Common, form func(spending) []Alert) alertSp
 }
 
 // spending returns the query builder for a budget.
-func (sel selection) spending(b Budget) spending {
+func (c Config) spending(b Budget) spending {
 	b.Currency = cmp.Or(b.Currency, event.DefaultCurrency)
 	s := spending{
-		selection: sel, Budget: b, cost: collectors.Cost.Numerator.Is(collectors.Currency.Name, b.Currency),
+		Budget: b, cfg: c, scope: c.scope(), cost: collectors.Cost.Numerator.Is(collectors.Currency.Name, b.Currency),
 		by: []metric.Label{collectors.Currency}, callsBy: []metric.Label{},
 	}
 	match, _ := promql.Matchers(b.Match) // validate has already checked the syntax
@@ -194,7 +191,7 @@ func (sel selection) spending(b Budget) spending {
 		s.callsBy = []metric.Label{metric.Bot}
 	}
 	if match != "" {
-		s.scope.BotChannel = append(slices.Clone(s.scope.BotChannel), match)
+		s.scope.BotChannel = []string{match}
 	}
 	return s
 }

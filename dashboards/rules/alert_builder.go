@@ -2,7 +2,6 @@ package rules
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"reflect"
@@ -15,46 +14,22 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// builder collects the rules of all modules.
+// builder collects the alerting rules.
 type builder struct {
-	given   Config // with the sensitivities as the user wrote them
-	cfg     Config // with the settings resolved that depend on other settings
-	scope   promql.Scope
-	module  string
-	records []Record
-	alerts  []*Alert
-	limits  map[string]Limit // keyed by KPI name
-	errs    []error
+	given  Config // with the sensitivities as the user wrote them
+	cfg    Config // with the settings resolved that depend on other settings
+	scope  promql.Scope
+	alerts []*Alert
+	limits map[string]Limit // keyed by KPI name
+	errs   []error
 
 	asIfTuned bool // build the rules that only changed settings select, in order to document them
 }
 
 func newBuilder(cfg Config) *builder {
-	given := cfg
-	given.Alerts = cfg.Alerts.propagateDisabled()
-	given.Overrides = slices.Clone(cfg.Overrides)
-	cfg.Alerts = cfg.Alerts.resolveSensitivity().propagateDisabled()
-	cfg.Overrides = slices.Clone(cfg.Overrides)
-	for i := range cfg.Overrides {
-		given.Overrides[i].Alerts = cfg.Overrides[i].Alerts.propagateDisabled()
-		cfg.Overrides[i].Alerts = cfg.Overrides[i].Alerts.resolveSensitivity().propagateDisabled()
-	}
-	cfg.markStandalone()
-	b := &builder{given: given, cfg: cfg, scope: promql.Rules(), limits: map[string]Limit{}}
-	if s := strings.TrimSpace(cfg.Selector); s != "" {
-		b.scope.Target = []string{s}
-	}
-	b.scope.Replicas = cfg.ReplicaLabels()
-	b.scope.Installation = cfg.InstallationLabels()
-	b.scope.Anchored = cfg.Anchored
-	return b
-}
-
-func (b *builder) build() ([]Record, []*Alert, error) {
-	if err := errors.Join(b.errs...); err != nil {
-		return nil, nil, err
-	}
-	return b.records, b.alerts, nil
+	resolved := cfg.mapAlerts(Alerts.resolveSensitivity).mapAlerts(Alerts.propagateDisabled)
+	resolved.markStandalone()
+	return &builder{given: cfg.mapAlerts(Alerts.propagateDisabled), cfg: resolved, scope: cfg.scope(), limits: map[string]Limit{}}
 }
 
 // AlertRules returns the rules of the enabled alerts. Unlike [Rules], it does not validate cfg.
@@ -62,9 +37,7 @@ func AlertRules(cfg Config) []*Alert { return buildAlerts(cfg).alerts }
 
 func buildAlerts(cfg Config) *builder {
 	b := newBuilder(cfg)
-	for _, r := range alertSpecs() {
-		r.addRules(b, r)
-	}
+	b.add(alertSpecs()...)
 	return b
 }
 
@@ -77,30 +50,39 @@ type selection struct {
 	settings settings
 	scope    promql.Scope
 	override string // the override's bot and channel, or empty
+	path     string // the override's place in the configuration, or empty
 	except   []*Override
 }
 
-// addWithOverrides builds an alert's rules once with the general settings, and once for each
-// override that changes them.
-func addWithOverrides[S settings](b *builder, spec alertSpec, form func(selection, S)) {
-	rest := selection{builder: b, spec: spec, scope: b.scope}
-	all := Settings[S](b.cfg.Alerts, spec.key)
-	var own []func()
-	add := func(sel selection, where string, s S) {
-		if err := checkSettings(s); err != nil {
-			b.errs = append(b.errs, fmt.Errorf("%salerts.%s.%w", where, spec.key, err))
-			return
-		}
-		sel.settings = s
-		form(sel, s)
-	}
-	for _, i := range b.overrideOrder(spec.key) {
-		o := &b.cfg.Overrides[i]
-		changed, ok := o.Alerts[spec.key].(S)
-		if !ok || reflect.DeepEqual(changed, all) {
+// add builds the rules of each alert once with the general settings, and once for each override that changes them.
+func (b *builder) add(specs ...alertSpec) {
+	for _, spec := range specs {
+		if spec.addRules == nil { // the alert has been removed
 			continue
 		}
-		sel := selection{builder: b, spec: spec, scope: b.scope, override: strings.TrimSpace(o.Bot + " " + o.Channel)}
+		for _, sel := range b.selections(spec) {
+			if err := checkSettings(sel.settings); err != nil {
+				b.errs = append(b.errs, fmt.Errorf("%salerts.%s.%w", sel.path, spec.key, err))
+				continue
+			}
+			spec.addRules(sel)
+		}
+	}
+}
+
+// selections returns the selection with an alert's general settings, followed by those of its overrides.
+func (b *builder) selections(spec alertSpec) []selection {
+	rest := selection{builder: b, spec: spec, settings: b.cfg.Alerts[spec.key], scope: b.scope}
+	var overridden []selection
+	for _, i := range b.overrideOrder(spec.key) {
+		o := &b.cfg.Overrides[i]
+		own := o.Alerts[spec.key]
+		if own == nil || reflect.DeepEqual(own, rest.settings) {
+			continue
+		}
+		sel := selection{builder: b, spec: spec, settings: own, scope: b.scope}
+		sel.override = strings.TrimSpace(o.Bot + " " + o.Channel)
+		sel.path = fmt.Sprintf("overrides[%d].", i)
 		for _, earlier := range rest.except {
 			if o.overlaps(earlier) {
 				sel.except = append(sel.except, earlier)
@@ -109,13 +91,10 @@ func addWithOverrides[S settings](b *builder, spec alertSpec, form func(selectio
 		for _, l := range o.labels() {
 			sel.scope.BotChannel = append(sel.scope.BotChannel, fmt.Sprintf("%s=%q", l.Name, l.value))
 		}
-		own = append(own, func() { add(sel, fmt.Sprintf("overrides[%d].", i), changed) })
+		overridden = append(overridden, sel)
 		rest.except = append(rest.except, o)
 	}
-	add(rest, "", all)
-	for _, rules := range own {
-		rules()
-	}
+	return append([]selection{rest}, overridden...)
 }
 
 // overrideOrder returns the indexes of the overrides in their order of precedence for an alert. An
@@ -143,6 +122,7 @@ func (sel selection) addAlert(a Alert) {
 	a.Key = sel.spec.key
 	a.Name = cmp.Or(sel.spec.name, sel.spec.key)
 	a.Common = a.Settings.common()
+	a.suggestsWhy = sel.spec.perBot && !sel.spec.noWhy
 	if a.Disabled {
 		return
 	}
@@ -150,7 +130,9 @@ func (sel selection) addAlert(a Alert) {
 		a.For = *a.pending
 	}
 	a.Suffix = strings.Join(strings.Fields(a.Window+a.Suffix+" "+sel.override), " ")
-	a.Module = cmp.Or(a.Module, moduleOf(a.Expr))
+	if read := a.Expr.Defs(); a.Module == "" && len(read) > 0 {
+		a.Module = moduleOf(read[0]) // for a ratio, that is the numerator
+	}
 	// Dashboards use the module label to select their alerts, and to link from an alert to its
 	// dashboard.
 	own := a.Labels
@@ -195,10 +177,10 @@ func (sel selection) withoutOverridden(e promql.Expr) promql.Expr {
 // catalog caches the metric catalog, which takes a few milliseconds to build.
 var catalog = sync.OnceValue(collectors.Catalog)
 
-// moduleOf returns the module of an expression's first metric, which for a ratio is the numerator.
-func moduleOf(e promql.Expr) string {
+// moduleOf returns the module that defines a metric.
+func moduleOf(d *metric.Def) string {
 	for _, m := range catalog() {
-		if len(e.Defs()) > 0 && slices.Contains(m.Defs, e.Defs()[0]) {
+		if slices.Contains(m.Defs, d) {
 			return m.Name
 		}
 	}

@@ -294,7 +294,7 @@ func receiverDown(sel selection, s Recent) {
 		Threshold: "none of a job's standalone receivers could be scraped for most of the last 10m. The alert also fires " +
 			"if every attempt by a job's receivers to store events failed in the last 5m",
 	})
-	s.Severity = lowerSeverity(s.Severity)
+	s.Common = lowered(s.Common)
 	sel.addAlert(Alert{
 		Suffix: "storage", Settings: s, Labels: map[string]string{"state": "low_storage"},
 		Expr: sel.last(self.StorageRatio).Where(">", self.StorageWarningRatio),

@@ -39,14 +39,15 @@ func (i incidentAlert) series(scope promql.Scope, d *metric.Def) promql.Selector
 	return scope.Of(d)
 }
 
-// rule completes a with the rule's query and texts. The incident must reach the given deviation.
-func (i incidentAlert) rule(sel selection, deviation float64, a Alert) Alert {
+// rule completes a with the rule's query and texts.
+func (i incidentAlert) rule(sel selection, a Alert) Alert {
 	reaches := func(d *metric.Def) promql.Expr {
-		return i.series(sel.scope, d).Each().Max(sel.perBot(i.baseline.Per...)...).Where(">=", deviation)
+		return i.series(sel.scope, d).Each().Max(sel.perBot(i.baseline.Per...)...).Where(">=", minDeviation(sel.settings))
 	}
 	if a.Settings == nil {
 		a.Settings = sel.settings
 	}
+	a.Module = moduleOf(i.baseline.Measures[0].KPI.Numerator.Series[0].Metric)
 	a.Expr = reaches(collectors.BaselineDeviation)
 	a.Threshold = i.problem
 	a.comment = "If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks."

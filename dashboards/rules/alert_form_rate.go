@@ -26,22 +26,18 @@ func (a shareAlert) highOrUnusual(sel selection, s Rate) {
 		baseline: a.baseline, test: baseline.Worse, prefix: cmp.Or(a.prefix, botChannelPrefix),
 		problem: "the " + a.rate + " is higher than usual", sample: a.affected,
 	}
-	rule := Alert{Settings: s, Module: a.module(sel), Meaning: a.meaning, Cause: a.cause.annotation(sel.builder, 3*hour)}
+	rule := Alert{Meaning: a.meaning, Cause: a.cause.annotation(sel.builder, 3*hour)}
 	if s.pagesOnlyAboveThreshold() {
-		lowered := s
-		lowered.Severity = warning
-		rule.Settings = lowered
+		rule.Settings = withField(s, "Severity", warning)
 	}
-	sel.addAlert(incident.rule(sel, s.deviation(), rule))
+	sel.addAlert(incident.rule(sel, rule))
 	thresholdRule{sel, a, incident, s}.add()
 }
-
-func (a shareAlert) module(sel selection) string { return moduleOf(sel.ratio(a.kpi, hour, 0)) }
 
 // thresholdRule builds the rule for the fixed threshold of an alert that also compares with usual values.
 // The exporter's gauges only refine this rule, so it still fires if the exporter is too old to have them.
 type thresholdRule struct {
-	selection
+	sel      selection
 	alert    shareAlert
 	incident incidentAlert
 	rate     Rate
@@ -52,7 +48,7 @@ func (r thresholdRule) isTarget() bool {
 	return r.rate.Chosen || r.rate.Above != r.alert.baseline.Threshold.Value || r.rate.Severity == critical
 }
 
-func (r thresholdRule) subject() []metric.Label { return r.perBot(r.alert.baseline.Per...) }
+func (r thresholdRule) subject() []metric.Label { return r.sel.perBot(r.alert.baseline.Per...) }
 
 func (r thresholdRule) add() {
 	var windows []string
@@ -61,10 +57,10 @@ func (r thresholdRule) add() {
 	}
 	shortest := slices.Min(r.rate.Windows)
 	a := Alert{
-		Suffix: fixed, Labels: map[string]string{alertBaseline.Name: fixed}, Module: r.alert.module(r.selection),
+		Suffix: fixed, Labels: map[string]string{alertBaseline.Name: fixed},
 		Expr:        r.starts(),
 		Summary:     r.incident.prefix + "the " + r.alert.rate + " is {{ $value | humanizePercentage }} (threshold {above:percent}).",
-		Description: r.alert.meaning, Meaning: r.alert.meaning, Cause: r.alert.cause.annotation(r.builder, shortest),
+		Description: r.alert.meaning, Meaning: r.alert.meaning, Cause: r.alert.cause.annotation(r.sel.builder, shortest),
 		Threshold: fmt.Sprintf("the %s among at least {min_count} %s in the last %s is above {above:percent}",
 			r.alert.rate, r.alert.wholes, strings.Join(windows, " or ")),
 		// The link cannot tell which window fired, so it must show both a sudden and a slow rise.
@@ -79,7 +75,7 @@ func (r thresholdRule) add() {
 		a.Expr = a.Expr.Or(continues)
 		a.Threshold += ", and keeps firing until " + end
 	}
-	r.addAlert(a)
+	r.sel.addAlert(a)
 }
 
 // starts returns the condition that starts the alert. It leaves out the incidents that the comparison with usual values
@@ -87,21 +83,21 @@ func (r thresholdRule) add() {
 func (r thresholdRule) starts() promql.Expr {
 	var list []promql.Expr
 	for _, w := range r.rate.Windows {
-		if !r.isTarget() && !isTuned(r.rate, r.spec.defaults) {
-			list = append(list, r.alert.measured(r.selection, w, r.rate.MinCount).Where(">", r.rate.Above))
+		if !r.isTarget() && !isTuned(r.rate, r.sel.spec.defaults) {
+			list = append(list, r.alert.measured(r.sel, w, r.rate.MinCount).Where(">", r.rate.Above))
 			continue
 		}
-		above := r.alert.above(r.selection, r.rate.Share, w)
+		above := r.alert.above(r.sel, r.rate.Share, w)
 		if !r.rate.pagesOnlyAboveThreshold() {
-			deviation := r.incident.series(r.scope, collectors.BaselineDeviation).EachOver("max_over_time", w.window())
-			above = above.Unless(deviation.Where(">=", r.rate.deviation()), r.subject()...)
+			deviation := r.incident.series(r.sel.scope, collectors.BaselineDeviation).EachOver("max_over_time", w.window())
+			above = above.Unless(deviation.Where(">=", minDeviation(r.rate)), r.subject()...)
 		}
 		list = append(list, above)
 	}
 	if r.isTarget() {
 		return promql.Union(list...)
 	}
-	return r.unlessExempt(promql.Union(list...), r.alert.baseline)
+	return r.sel.unlessExempt(promql.Union(list...), r.alert.baseline)
 }
 
 // unlessExempt removes the subjects to which the exporter does not apply the default threshold. The exemption outlasts
@@ -116,9 +112,9 @@ func (sel selection) unlessExempt(e promql.Expr, b *collectors.Baseline) promql.
 // The text completes the sentence "It fires until".
 func (r thresholdRule) continues() (e promql.Expr, text string) {
 	recovered := round(hysteresis * r.rate.Above)
-	firing := r.firing(r.spec.key).Is(alertBaseline, fixed)
-	recent := r.scope.Of(collectors.RecentRate).Is(collectors.BaselineKPI, r.alert.baseline.Name).Each().Max(r.subject()...)
-	e = recent.Where(">", recovered).And(r.wasFiring(firing), r.subject()...)
+	firing := r.sel.firing(r.sel.spec.key).Is(alertBaseline, fixed)
+	recent := r.sel.scope.Of(collectors.RecentRate).Is(collectors.BaselineKPI, r.alert.baseline.Name).Each().Max(r.subject()...)
+	e = recent.Where(">", recovered).And(r.sel.wasFiring(firing), r.subject()...)
 	text = "its recent value is below " + formatPercent(recovered)
 	if !r.isTarget() {
 		return e, text
@@ -129,7 +125,7 @@ func (r thresholdRule) continues() (e promql.Expr, text string) {
 	if r.rate.Severity == critical {
 		w = 3 * hour
 	}
-	below := r.alert.measured(r.selection, w, r.rate.MinCount).Where("<=", r.rate.Above)
-	sinceItFired := below.And(r.wasFiring(firing.Ago(w.window())), r.subject()...)
+	below := r.alert.measured(r.sel, w, r.rate.MinCount).Where("<=", r.rate.Above)
+	sinceItFired := below.And(r.sel.wasFiring(firing.Ago(w.window())), r.subject()...)
 	return e.Unless(sinceItFired), text + " or it averages below the threshold for " + w.String()
 }

@@ -21,10 +21,7 @@ func (f fallAlert) add(sel selection, s ShareDrop) {
 	a := incidentAlert{
 		baseline: f.baseline, test: baseline.Collapse, prefix: botChannelPrefix,
 		problem: "handovers have almost stopped", sample: "chats had a handover",
-	}.rule(sel, 1, Alert{
-		Module:  moduleOf(earlier.Expr),
-		Meaning: "Users have almost stopped asking for a human agent. The handover feature may be broken.",
-	})
+	}.rule(sel, Alert{Meaning: "Users have almost stopped asking for a human agent. The handover feature may be broken."})
 	a.comment = "The gauge reaches 1 when the rate is clearly below a tenth of its usual value, and stays there until handovers return."
 	if s.Chosen { // the default factor finds smaller falls than the exporter does
 		a.Expr = a.Expr.Or(earlier.Expr)

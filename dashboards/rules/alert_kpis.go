@@ -155,23 +155,9 @@ func kpiAlerts() []alertSpec {
 		alert("BotCSATDropped", ScoreDrop{
 			Common: Common{Severity: warning, For: hour}, Adaptive: automatic, Window: week, Before: 2, Points: 0.4, MinCount: 200,
 		}, selection.csatDropped).explainedBy(llmErrors),
-		ruleOverPeriod("BotCSATResponseCollapsed", ResponseDrop{
+		alert("BotCSATResponseCollapsed", ResponseDrop{
 			Common: Common{Severity: warning, For: hour}, Window: day, Before: week, Factor: 0.5, MinCount: 100,
-		}, func(sel selection, s ResponseDrop) (promql.Expr, Duration) {
-			rate := collectors.ResponseRate
-			sel.recordLimit(rate, 0, 0, 0)
-			low := sel.ratio(rate, s.Window, 0).Compare("<", sel.scaledRatio(s.Factor, rate, s.Before, s.Window))
-			return sel.withMinCountInBoth(low, rate, s.Window, s.Before, s.MinCount), s.Window
-		}, Alert{
-			Summary: botChannelPrefix + "the survey response rate fell to {{ $value | humanizePercentage }}, which is less " +
-				"than {factor:percent} of its earlier value.",
-			Description: "In the last {window:words}, users of " + botChannelText + " answered " +
-				"{{ $value | humanizePercentage }} of the satisfaction surveys that they were shown. That is far less " +
-				"than in the previous {before:words}, so the survey may be broken.",
-			Meaning: "Users answer a much lower percentage of satisfaction surveys than before. The survey may be broken.",
-			Threshold: "the survey response rate in the last {window} is below {factor:percent} of the rate in the {before} " +
-				"before. At least {min_count} surveys must have been shown in each period",
-		}),
+		}, selection.responseCollapsed),
 
 		// Traffic
 		alert("BotTrafficStopped", NoTraffic{
@@ -240,7 +226,7 @@ func kpiAlerts() []alertSpec {
 			counted: "events",
 			impact:  "Events reach the NATS stream long after they happen, so the KPIs are out of date.",
 			meaning: "Events reach the NATS stream long after they happen, so the KPIs are out of date.",
-		}.high),
+		}.high).withoutWhy(),
 	}
 }
 
@@ -270,7 +256,7 @@ func (sel selection) noAnswers(s NoAnswers) {
 	}
 	add(s.Window, s.MinCount, 3, day)
 	add(s.Long, s.LongCount, 3, day)
-	s.Severity = lowerSeverity(s.Severity)
+	s.Common = lowered(s.Common)
 	add(s.Quiet, s.QuietCount, 1, max(week, 2*s.Quiet))
 }
 

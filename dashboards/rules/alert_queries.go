@@ -49,12 +49,6 @@ func (sel selection) ratio(k collectors.KPI, w, ago Duration, per ...metric.Labe
 	return sel.count(k.Numerator, w, ago, per...).Div(sel.count(k.Denominator, w, ago, per...))
 }
 
-// scaledRatio returns a KPI's ratio multiplied by factor.
-func (sel selection) scaledRatio(factor float64, k collectors.KPI, w, ago Duration) promql.Expr {
-	part := sel.scope.ZeroIfMissing(k, sel.count(k.Numerator, w, ago), w.window(), sel.perBot()...)
-	return promql.Number(factor).Mul(part).Div(sel.count(k.Denominator, w, ago))
-}
-
 // withMinCount keeps an alert from firing on too few events. It keeps only the series for which the
 // given count reaches minCount in the window.
 func (sel selection) withMinCount(e promql.Expr, c collectors.Count, w, ago Duration, minCount float64, per ...metric.Label) promql.Expr {

@@ -47,10 +47,10 @@ func (sel selection) csatDropped(s ScoreDrop) {
 		sel.addAlert(incidentAlert{
 			baseline: collectors.CSATBaseline, prefix: botChannelPrefix,
 			problem: "the average CSAT rating is lower than usual", sample: "CSAT ratings",
-		}.rule(sel, s.deviation(), Alert{Module: moduleOf(fall), Meaning: meaning}))
-	}
-	if s.enabled() && !isTuned(s, sel.spec.defaults) {
-		return
+		}.rule(sel, Alert{Meaning: meaning}))
+		if !isTuned(s, sel.spec.defaults) {
+			return
+		}
 	}
 	sel.addAlert(Alert{
 		Expr: sel.withMinCountInBoth(fall, csat, s.Window, s.Window, s.MinCount), period: s.Window,
@@ -62,6 +62,26 @@ func (sel selection) csatDropped(s ScoreDrop) {
 		Meaning: meaning,
 		Threshold: "the average CSAT rating in the last {window} is more than {points} points lower than in the {window} " +
 			"before. Each period must have at least {min_count} ratings",
+	})
+}
+
+// responseCollapsed adds the rule for BotCSATResponseCollapsed.
+func (sel selection) responseCollapsed(s ResponseDrop) {
+	rate := collectors.ResponseRate
+	sel.recordLimit(rate, 0, 0, 0)
+	answered := sel.scope.ZeroIfMissing(rate, sel.count(rate.Numerator, s.Before, s.Window), s.Before.window(), sel.perBot()...)
+	limit := promql.Number(s.Factor).Mul(answered).Div(sel.count(rate.Denominator, s.Before, s.Window))
+	low := sel.ratio(rate, s.Window, 0).Compare("<", limit)
+	sel.addAlert(Alert{
+		Expr: sel.withMinCountInBoth(low, rate, s.Window, s.Before, s.MinCount), period: s.Window,
+		Summary: botChannelPrefix + "the survey response rate fell to {{ $value | humanizePercentage }}, which is less " +
+			"than {factor:percent} of its earlier value.",
+		Description: "In the last {window:words}, users of " + botChannelText + " answered " +
+			"{{ $value | humanizePercentage }} of the satisfaction surveys that they were shown. That is far less " +
+			"than in the previous {before:words}, so the survey may be broken.",
+		Meaning: "Users answer a much lower percentage of satisfaction surveys than before. The survey may be broken.",
+		Threshold: "the survey response rate in the last {window} is below {factor:percent} of the rate in the {before} " +
+			"before. At least {min_count} surveys must have been shown in each period",
 	})
 }
 
@@ -79,10 +99,10 @@ func (sel selection) gradeChanged(s GradeChange) {
 		sel.addAlert(incidentAlert{
 			baseline: collectors.EvaluationBaseline, prefix: "Evaluator {{ $labels.evaluator }} of " + botChannelText + ": ",
 			problem: "the average score is higher or lower than usual", sample: "scores",
-		}.rule(sel, s.deviation(), Alert{Module: moduleOf(current), Meaning: meaning, Description: explanation}))
-	}
-	if s.enabled() && !isTuned(s, sel.spec.defaults) {
-		return
+		}.rule(sel, Alert{Meaning: meaning, Description: explanation}))
+		if !isTuned(s, sel.spec.defaults) {
+			return
+		}
 	}
 	low := current.Compare("<", sel.ratio(score, s.Before, s.Window, evaluator).Sub(promql.Number(s.Points)))
 	sel.addAlert(Alert{

@@ -41,20 +41,19 @@ func (sel selection) segmentUnhealthy(s SegmentRise) {
 		a := incidentAlert{
 			baseline: collectors.SegmentBaseline, prefix: segmentPrefix,
 			problem: "the " + segmentRateName + " is higher than usual", sample: "engaged chats " + segmentVerb,
-		}.rule(sel, s.deviation(), Alert{Module: "segments", Meaning: segmentMeaning, Dashboard: perSegment})
+		}.rule(sel, Alert{Meaning: segmentMeaning, Dashboard: perSegment})
 		a.Threshold = strings.Replace(a.Threshold, "the "+segmentRateName, "a segment's escalation or abandonment rate", 1)
 		sel.addAlert(a)
 	}
 	if !s.enabled() || isTuned(s, sel.spec.defaults) {
 		for _, w := range s.Windows {
-			sel.addAlert(segmentRule{s, w, sel.perBot(collectors.Segment), sel.perBot(collectors.Segment, segmentOutcome)}.withMargin(sel))
+			sel.addAlert(segmentRule{w, sel.perBot(collectors.Segment), sel.perBot(collectors.Segment, segmentOutcome)}.withMargin(sel, s))
 		}
 	}
 }
 
 // segmentRule builds the queries of one window's rule.
 type segmentRule struct {
-	SegmentRise
 	window              Duration
 	perSegment, perRate []metric.Label
 }
@@ -65,9 +64,9 @@ type segmentRule struct {
 //
 // On the square root scale, the standard error of a rate is at most 1/(2√n), so the default min_count
 // of 9 corresponds to 6 standard errors. The margin allows for the variation between days.
-func (r segmentRule) withMargin(sel selection) Alert {
+func (r segmentRule) withMargin(sel selection, rise SegmentRise) Alert {
 	s := sel.scope
-	tolerance := promql.Number(round(r.Margin * r.Margin)).Add(promql.Number(r.MinCount).Div(r.chats(s)))
+	tolerance := promql.Number(round(rise.Margin * rise.Margin)).Add(promql.Number(rise.MinCount).Div(r.chats(s)))
 	baseline := r.baseline(s)
 	threshold := baseline.Func("sqrt").AddIgnoring(segmentOutcome, tolerance.Func("sqrt")).Squared()
 

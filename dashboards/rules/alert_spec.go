@@ -12,8 +12,9 @@ type alertSpec struct {
 	defaults settings
 	name     string   // name of the alert; defaults to key
 	perBot   bool     // whether the settings can be overridden for a bot or channel
+	noWhy    bool     // see withoutWhy
 	causes   []string // see explainedBy
-	addRules func(*builder, alertSpec)
+	addRules func(selection)
 }
 
 // alertSpecs returns all alerts in the order in which they appear in generated files.
@@ -29,33 +30,27 @@ func alertSpecs() []alertSpec {
 // alert declares an alert with a settings key, default settings, and a function that builds rules
 // from the settings.
 func alert[S settings](key string, defaults S, form func(selection, S)) alertSpec {
-	return alertSpec{key: key, defaults: defaults, addRules: func(b *builder, spec alertSpec) { addWithOverrides(b, spec, form) }}
+	return alertSpec{key: key, defaults: defaults, addRules: func(sel selection) {
+		s, ok := sel.settings.(S)
+		if !ok {
+			panic("BUG: no settings for alert " + key)
+		}
+		form(sel, s)
+	}}
 }
 
-// singleRule declares an alert that has one rule with the given condition and texts. No rule is
-// added if the condition is empty.
+// singleRule declares an alert that has one rule with the given condition and texts.
 func singleRule[S settings](key string, defaults S, fires func(selection, S) promql.Expr, texts Alert) alertSpec {
 	return alert(key, defaults, func(sel selection, s S) {
 		texts.Expr = fires(sel, s)
-		if len(texts.Expr.Defs()) > 0 {
-			sel.addAlert(texts)
-		}
-	})
-}
-
-// ruleOverPeriod is like singleRule, but its function also returns how far back the rule's value reaches.
-func ruleOverPeriod[S settings](key string, defaults S, form func(selection, S) (promql.Expr, Duration), texts Alert) alertSpec {
-	return alert(key, defaults, func(sel selection, s S) {
-		a := texts
-		a.Expr, a.period = form(sel, s)
-		sel.addAlert(a)
+		sel.addAlert(texts)
 	})
 }
 
 // removed declares an alert that only earlier releases had, so that configuration files that
 // mention it still load.
 func removed(key string, perBot bool) alertSpec {
-	return alertSpec{key: key, defaults: Removed{}, perBot: perBot, addRules: func(*builder, alertSpec) {}}
+	return alertSpec{key: key, defaults: Removed{}, perBot: perBot}
 }
 
 // namedAs makes the alert fire under another alert's name. Disabling the other alert also disables
@@ -69,5 +64,11 @@ func (spec alertSpec) namedAs(name string) alertSpec {
 // incidents itself.
 func (spec alertSpec) explainedBy(keys ...string) alertSpec {
 	spec.causes = keys
+	return spec
+}
+
+// withoutWhy marks a KPI alert for which "bot-exporter why" has no question, so that its notifications do not suggest the command.
+func (spec alertSpec) withoutWhy() alertSpec {
+	spec.noWhy = true
 	return spec
 }

@@ -51,7 +51,7 @@ func streamAlerts() []alertSpec {
 				Threshold: "the number of messages lost in the last {window} is above {many}",
 			}
 			sel.addAlert(a)
-			s.Severity = lowerSeverity(s.Severity)
+			s.Common = lowered(s.Common)
 			a.Suffix = "few"
 			a.Settings = s
 			a.Expr = lost.Where(">", s.Above).Where("<=", s.Many)

@@ -22,7 +22,7 @@ func (sel selection) trafficStopped(s NoTraffic) {
 	// A silence that began in a quiet hour is left to the next rule, or it would page again when the bot is usually busy.
 	t.addHourly(s.BusyWindow, s.BusyAbove, collectors.BusyOnset)
 	t.addHourly(s.Window, s.Above, collectors.SuddenOnset)
-	t.s.Severity = lowerSeverity(s.Severity)
+	t.s.Common = lowered(s.Common)
 	t.addHourly(s.SmallWindow, s.SmallAbove, collectors.AnyOnset)
 	t.addQuiet()
 }

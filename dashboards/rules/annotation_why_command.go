@@ -1,26 +1,13 @@
 package rules
 
-import (
-	"slices"
-
-	"github.com/bot-exporter/bot-exporter/dashboards/promql"
-)
-
-// whyAlerts lists the alerts for which "bot-exporter why" can find what the affected chats have in
-// common.
-var whyAlerts = []string{
-	"BotAnswersSlow", "BotBlocksAboveLastWeek", "BotCSATDropped", "BotCSATLow", "BotCSATResponseCollapsed", "BotChatsAbandoned",
-	"BotEvaluationScoreDropped", "BotFallbackRateHigh", "BotHandoverFell", "BotHandoverRateHigh", "BotHandoverUnanswered",
-	"BotHandoverWaitLong", "BotModelCostHigh", "BotModelErrorsHigh", "BotNegativeFeedbackHigh", "BotSegmentUnhealthy", "BotSilent",
-	"BotToolErrorsHigh", "BotTrafficStopped",
-}
+import "github.com/bot-exporter/bot-exporter/dashboards/promql"
 
 // whyCommand returns an annotation template with a ready-to-paste "bot-exporter why" command for
 // the time at which the alert fires. The command filters by the same labels as the dashboard link.
 // Their values come from events and could contain a shell command, so the template omits values with
 // characters other than letters, digits, dots, hyphens and underscores.
 func (a *Alert) whyCommand() string {
-	if !slices.Contains(whyAlerts, a.Name) {
+	if !a.suggestsWhy {
 		return ""
 	}
 	text := " To find the cause, run: bot-exporter why " + a.Name

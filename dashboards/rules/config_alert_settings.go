@@ -32,9 +32,10 @@ type Common struct {
 
 func (c Common) common() Common { return c }
 
-// lowerSeverity returns the next lower severity. The lowest is info.
-func lowerSeverity(severity string) string {
-	return map[string]string{critical: warning, warning: info, info: info}[severity]
+// lowered returns the settings with the next lower severity. The lowest is info.
+func lowered(c Common) Common {
+	c.Severity = map[string]string{critical: warning, warning: info, info: info}[c.Severity]
+	return c
 }
 
 func (c Common) validate() error {

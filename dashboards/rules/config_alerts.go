@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
+	"slices"
 )
 
 // Alerts maps each alert's key to its settings, which have the same type as the alert's defaults.
@@ -60,6 +61,16 @@ func settingsIn(v reflect.Value) settings {
 
 // MarshalYAML returns the settings in declaration order.
 func (a Alerts) MarshalYAML() (any, error) { return a.asStruct().Interface(), nil }
+
+// mapAlerts returns a copy in which f has been applied to the general settings and to each override.
+func (c Config) mapAlerts(f func(Alerts) Alerts) Config {
+	c.Alerts = f(c.Alerts)
+	c.Overrides = slices.Clone(c.Overrides)
+	for i := range c.Overrides {
+		c.Overrides[i].Alerts = f(c.Overrides[i].Alerts)
+	}
+	return c
+}
 
 // propagateDisabled returns a copy in which each alert declared with namedAs is disabled if the
 // alert whose name it uses is disabled.

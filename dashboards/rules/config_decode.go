@@ -156,8 +156,15 @@ func warnAboutNames(file *yaml.Node, w *Warnings) {
 	})
 }
 
-// collectionExamples describes the lists and mappings among the settings, keyed by the name of their Go type.
-var collectionExamples = map[string]string{
+// expectedValues describes the valid values of each type, keyed by its name in the errors of the YAML library.
+var expectedValues = map[string]string{
+	"bool":                        "true or false",
+	"string":                      "a string",
+	"int":                         "a number, such as 0.3 or 100",
+	"float64":                     "a number, such as 0.3 or 100",
+	"duration":                    "a duration, such as 30m or 1d",
+	"name":                        "a single name " + configfile.NameForm,
+	"amount":                      "a number without a currency, such as 500 or 4.50",
 	"[]rules.Duration":            "a list, such as [1h, 1d]",
 	"[]rules.Budget":              "a list of budgets, such as [{bot: shop, amount: 500}]",
 	"rules.Budget":                "a budget, such as {bot: shop, amount: 500}",
@@ -185,24 +192,10 @@ func explainYAMLError(text string, file *yaml.Node, settings reflect.Type) strin
 	value := m[3]
 	to := m[4]
 	expected := "a mapping of settings, such as {above: 0.3}"
-	switch {
-	case to == "duration":
-		expected = "a duration, such as 30m or 1d"
-	case to == "bool":
-		expected = "true or false"
-	case to == "string":
-		expected = "a string"
-	case to == "name":
-		expected = "a single name " + configfile.NameForm
-	case to == "amount":
-		expected = "a number without a currency, such as 500 or 4.50"
-	case to == "int" || to == "float64":
-		expected = "a number, such as 0.3 or 100"
-	case collectionExamples[to] != "":
-		expected = collectionExamples[to]
-	case strings.HasPrefix(to, "[]"):
+	if strings.HasPrefix(to, "[]") {
 		expected = "a list"
 	}
+	expected = cmp.Or(expectedValues[to], expected)
 	name := ""
 	walkYAML(file, "", func(path string, n *yaml.Node) bool {
 		found := fmt.Sprint(n.Line) == line && strings.HasPrefix(n.Value, value) && n.ShortTag() == tag

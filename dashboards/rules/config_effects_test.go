@@ -49,7 +49,7 @@ func TestEverySettingHasItsEffect(t *testing.T) {
 		b, rules := newBuilder(cfg.withExampleBudget()), map[string]string{}
 		for _, r := range list {
 			if r.key == name || r.name == name {
-				r.addRules(b, r)
+				b.add(r)
 			}
 		}
 		for _, a := range b.alerts {

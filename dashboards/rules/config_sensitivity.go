@@ -34,9 +34,9 @@ func (a Adaptive) check() error {
 
 func (a Adaptive) enabled() bool { return a.Sensitivity != sensitivityOff }
 
-// deviation returns the value of the exporter's gauge at which the alert fires.
-func (a Adaptive) deviation() float64 {
-	if a.Sensitivity == sensitivityLow {
+// minDeviation returns the value of the exporter's gauge at which an alert fires.
+func minDeviation(s settings) float64 {
+	if sensitivityOf(s) == sensitivityLow {
 		return 1.5
 	}
 	return 1

@@ -35,7 +35,7 @@ func rulesNamed(t *testing.T, name, config string) []*Alert {
 	b := newBuilder(cfg)
 	for _, r := range alertSpecs() {
 		if r.key == name || r.name == name { // building the other alerts would only slow the tests down
-			r.addRules(b, r)
+			b.add(r)
 		}
 	}
 	require.Empty(t, b.errs, config)
@@ -190,7 +190,7 @@ func TestInvalidSensitivityIsAnError(t *testing.T) {
 			for where, config := range map[string]string{"": forAllBots(name, setting), "overrides[0].": forShop(name, setting)} {
 				cfg, err := decodeConfig(config)
 				require.NoError(t, err)
-				_, _, err = buildAlerts(cfg).build()
+				_, _, err = Rules(cfg)
 				require.EqualError(t, err, fmt.Sprintf("%salerts.%s.sensitivity: invalid value %q; expected auto, normal, low or off", where, name, value))
 			}
 		}

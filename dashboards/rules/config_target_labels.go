@@ -14,6 +14,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
+// scope returns the scope of all queries.
+func (c Config) scope() promql.Scope {
+	scope := promql.Scope{Replicas: c.ReplicaLabels(), Installation: c.InstallationLabels(), Anchored: c.Anchored}
+	if s := strings.TrimSpace(c.Selector); s != "" {
+		scope.Target = []string{s}
+	}
+	return scope
+}
+
 // InstallationLabels returns the target labels that alerts keep. The last one is always job.
 func (c Config) InstallationLabels() []metric.Label { return append(c.labelsBesideJob(), promql.Job) }
 

@@ -41,22 +41,27 @@ func (c *Config) Check(w *Warnings) error {
 		return err
 	}
 	c.warnAboutBudgets(w)
-	c.warnAboutDurationThresholds(w)
+	c.warnAboutEachAlert(w, warnAboutDurationThreshold)
 	c.warnAboutIgnoredOverrides(w)
-	for _, spec := range alertSpecs() {
-		warnAboutNumbers(w, "rules.alerts."+spec.key, c.Alerts[spec.key], spec.defaults)
-		for i, o := range c.Overrides {
-			if s := o.Alerts[spec.key]; s != nil {
-				warnAboutNumbers(w, fmt.Sprintf("rules.overrides[%d].alerts.%s", i, spec.key), s, c.Alerts[spec.key])
-			}
-		}
-	}
+	c.warnAboutEachAlert(w, warnAboutNumbers)
 	c.warnAboutSensitivities(w)
 	return nil
 }
 
-// warnAboutNumbers warns about an alert's numeric settings that are out of range. It skips
-// inherited values, so that each mistake is reported once.
+// warnAboutEachAlert calls warn with the general settings of each alert, and with its settings in each override.
+// The path ends with the alert's key. To report each mistake once, warn must skip the inherited values.
+func (c *Config) warnAboutEachAlert(w *Warnings, warn func(w *Warnings, path string, s, inherited settings)) {
+	for _, spec := range alertSpecs() {
+		warn(w, "rules.alerts."+spec.key, c.Alerts[spec.key], spec.defaults)
+		for i, o := range c.Overrides {
+			if s := o.Alerts[spec.key]; s != nil {
+				warn(w, fmt.Sprintf("rules.overrides[%d].alerts.%s", i, spec.key), s, c.Alerts[spec.key])
+			}
+		}
+	}
+}
+
+// warnAboutNumbers warns about an alert's numeric settings that are out of range.
 func warnAboutNumbers(w *Warnings, path string, s, inherited settings) {
 	if spend, ok := s.(Spend); ok && spend.fixed() {
 		spend.Factor = 1 // a factor of 0 validly means "fixed limit", so avoid the range warning
@@ -93,34 +98,21 @@ var quantileBuckets = sync.OnceValue(func() map[string][]float64 {
 	return buckets
 })
 
-// warnAboutDurationThresholds warns about thresholds that an alert's metric cannot measure.
-func (c *Config) warnAboutDurationThresholds(w *Warnings) {
-	for _, spec := range alertSpecs() {
-		warn := func(path string, s, inherited settings) {
-			above, advice := thresholdAdvice(spec.key, s)
-			inheritedAbove, _ := thresholdAdvice(spec.key, inherited)
-			if advice != "" && above != inheritedAbove {
-				w.Add(path+".alerts."+spec.key+".above", above, advice)
-			}
-		}
-		warn("rules", c.Alerts[spec.key], spec.defaults)
-		for i, o := range c.Overrides {
-			warn(fmt.Sprintf("rules.overrides[%d]", i), o.Alerts[spec.key], c.Alerts[spec.key])
-		}
-	}
-}
-
-// thresholdAdvice returns an alert's threshold, and advice if the alert cannot apply it exactly.
-func thresholdAdvice(key string, s settings) (above Duration, advice string) {
+// warnAboutDurationThreshold warns about a threshold that an alert's metric cannot measure.
+func warnAboutDurationThreshold(w *Warnings, path string, s, inherited settings) {
+	_, key, _ := strings.Cut(path, "alerts.")
 	switch s := s.(type) {
 	case Quantile:
-		return s.Above, bucketAdvice(quantileBuckets()[key], s.Above)
+		parent, _ := inherited.(Quantile)
+		if advice := bucketAdvice(quantileBuckets()[key], s.Above); advice != "" && s.Above != parent.Above {
+			w.Add(path+".above", s.Above, advice)
+		}
 	case Age:
-		if key == "BotHandoverWaitingNow" && s.Above >= hour {
-			return s.Above, "the alert never fires, because it ignores waits of more than 1h; use a shorter duration"
+		parent, _ := inherited.(Age)
+		if key == "BotHandoverWaitingNow" && s.Above >= hour && s.Above != parent.Above {
+			w.Add(path+".above", s.Above, "the alert never fires, because it ignores waits of more than 1h; use a shorter duration")
 		}
 	}
-	return 0, ""
 }
 
 func bucketAdvice(bounds []float64, above Duration) string {

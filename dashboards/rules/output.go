@@ -2,6 +2,7 @@ package rules
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -31,12 +32,10 @@ func Rules(cfg Config) ([]Record, []*Alert, error) {
 		return nil, nil, err
 	}
 	b := buildAlerts(cfg)
-	for _, m := range records {
-		b.module = m.module
-		m.record(b, cfg.Windows)
+	if err := errors.Join(b.errs...); err != nil {
+		return nil, nil, err
 	}
-	b.recordBudgets()
-	return b.build()
+	return buildRecords(cfg), b.alerts, nil
 }
 
 // modules returns the modules of the alerts in order of first appearance.

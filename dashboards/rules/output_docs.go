@@ -39,9 +39,7 @@ func documentedRules(cfg Config) ([]*Alert, error) {
 	}
 	b := newBuilder(cfg)
 	b.asIfTuned = true
-	for _, spec := range alertSpecs() {
-		spec.addRules(b, spec)
-	}
+	b.add(alertSpecs()...)
 	for _, a := range b.alerts {
 		if slices.ContainsFunc(alerts, func(other *Alert) bool { return a.Key == other.Key && a.Threshold == other.Threshold }) {
 			continue

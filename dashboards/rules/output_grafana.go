@@ -106,7 +106,7 @@ func (a *Alert) grafanaRule(cfg Config) grafanaRule {
 	r := grafanaRule{
 		UID: a.uid(), Title: strings.TrimSpace(a.Name + " " + a.Suffix), Condition: "C",
 		NoDataState: "OK", ExecErrState: "KeepLast", MissingEvals: max(1, int(a.KeepFiring/minute)),
-		For: a.For.String(), Labels: a.labels(), Annotations: a.annotations(cfg, ".Labels", grafanaText),
+		For: a.For.String(), Labels: a.labels(), Annotations: a.annotations(cfg, grafanaText),
 		Data: []query{
 			{"A", timeRange{600, 0}, cfg.Datasource, map[string]any{
 				"refId": "A", "expr": a.expr, "instant": true, "range": false,

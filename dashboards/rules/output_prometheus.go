@@ -119,7 +119,7 @@ func alertGroups(cfg Config, module string, alerts []*Alert) []group {
 
 func (a *Alert) prometheusRule(cfg Config) rule {
 	r := rule{Alert: a.Name, Expr: promql.Indent(a.expr), Labels: a.labels(),
-		Annotations: a.annotations(cfg, "$labels", func(text string) string { return text })}
+		Annotations: a.annotations(cfg, func(text string) string { return text })}
 	condition, _, _ := strings.Cut(a.Threshold, ". ")
 	r.comment = strings.TrimSpace("Fires if " + strings.Join(strings.Fields(condition), " ") + ".\n" + a.comment)
 	r.Annotations["summary"] = cmp.Or(a.facts, a.Summary)
@@ -156,17 +156,14 @@ func (a *Alert) labels() map[string]string {
 	return labels
 }
 
-// annotations returns the alert's annotations for either Prometheus or Grafana. The string argument
-// is how templates refer to the alert's labels: "$labels" in Prometheus and ".Labels" in Grafana.
+// annotations returns the alert's annotations for either Prometheus or Grafana.
 // The callback converts a Prometheus template to the required syntax.
-func (a *Alert) annotations(cfg Config, labels string, text func(string) string) map[string]string {
+func (a *Alert) annotations(cfg Config, text func(string) string) map[string]string {
 	link := strings.TrimSuffix(cfg.GrafanaURL, "/") + "/d/" + collectors.DashboardOf(a.Module)
-	for i, l := range a.Dashboard {
-		sep := "&"
-		if i == 0 {
-			sep = "?"
-		}
-		link += sep + "var-" + l.Name + "={{ urlquery " + labels + "." + l.Name + " }}"
+	separator := "?"
+	for _, l := range a.Dashboard {
+		link += separator + text("var-"+l.Name+"={{ urlquery $labels."+l.Name+" }}")
+		separator = "&"
 	}
 	return map[string]string{
 		"summary":       text(a.Summary),

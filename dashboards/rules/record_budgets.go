@@ -29,18 +29,18 @@ func budgetDef(name string) *metric.Def {
 
 // recordBudgets records the values that the budget alerts watch. It adds no rules if no budget is
 // configured.
-func (b *builder) recordBudgets() {
-	if len(b.cfg.Budgets) == 0 {
+func (r *recorder) recordBudgets() {
+	if len(r.cfg.Budgets) == 0 {
 		return
 	}
-	b.module = budgetModule
+	r.module = budgetModule
 	record := func(d *metric.Def, slow bool, value func(spending) promql.Expr) {
 		var each []string
-		for _, budget := range b.cfg.Budgets {
-			s := selection{builder: b, scope: b.scope}.spending(budget)
+		for _, budget := range r.cfg.Budgets {
+			s := r.cfg.spending(budget)
 			each = append(each, mustPromQL(value(s).WithLabel(BudgetName, s.name())))
 		}
-		b.add(Record{Name: d.Name, Expr: strings.Join(each, "\nor "), Slow: slow})
+		r.add(Record{Name: d.Name, Expr: strings.Join(each, "\nor "), Slow: slow})
 	}
 	record(BudgetAmount, false, func(s spending) promql.Expr {
 		return promql.Number(float64(s.Amount)).Func("vector").WithLabel(metric.Bot, string(s.Bot)).WithLabel(collectors.Currency, s.Currency)

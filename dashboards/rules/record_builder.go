@@ -20,6 +20,24 @@ type Record struct {
 	Slow   bool // the window is long, so the rule need not be evaluated every minute
 }
 
+// recorder collects the recording rules.
+type recorder struct {
+	cfg     Config
+	scope   promql.Scope
+	module  string // the module of the rules that are being added
+	records []Record
+}
+
+func buildRecords(cfg Config) []Record {
+	r := &recorder{cfg: cfg, scope: cfg.scope()}
+	for _, m := range records {
+		r.module = m.module
+		m.record(r, cfg.Windows)
+	}
+	r.recordBudgets()
+	return r.records
+}
+
 // recordedCount is a count together with its name in recorded series.
 type recordedCount struct {
 	name  string
@@ -54,27 +72,27 @@ func (c recordedCount) as(d *metric.Def, name string) recordedCount {
 // returns the ratio's name. The last argument lists windows for which it also records the lower
 // bound of the ratio's confidence interval. That bound helps because a ratio of few events is
 // unreliable.
-func (b *builder) ratio(windows []Duration, part, whole recordedCount, lower ...Duration) string {
+func (r *recorder) ratio(windows []Duration, part, whole recordedCount, lower ...Duration) string {
 	name := part.name + "_per_" + withoutPrefix(whole.name)
 	for _, w := range windows {
-		b.derived(whole.by, name, "ratio", w, "%s / (%s > 0)", b.increase(part, w), b.increase(whole, w))
+		r.derived(whole.by, name, "ratio", w, "%s / (%s > 0)", r.increase(part, w), r.increase(whole, w))
 	}
 	for _, w := range lower {
-		b.wilsonBound(part, whole, name, "ratio_lower", "-", w)
+		r.wilsonBound(part, whole, name, "ratio_lower", "-", w)
 	}
 	return name
 }
 
 // kpi adds the recording rules for a KPI that is a ratio. The numerator and the denominator must
 // get different recorded names from their metrics and label filters. If they do not, rename one and
-// call builder.ratio instead.
-func (b *builder) kpi(k collectors.KPI, lower ...Duration) {
+// call recorder.ratio instead.
+func (r *recorder) kpi(k collectors.KPI, lower ...Duration) {
 	part := count(k.Numerator)
 	whole := count(k.Denominator)
 	if k.MissingIsZero {
 		part.whole = &whole
 	}
-	b.ratio(b.cfg.Windows, part, whole, lower...)
+	r.ratio(r.cfg.Windows, part, whole, lower...)
 }
 
 // wilsonBound records one bound of the Wilson score interval, which is a confidence interval for a
@@ -82,21 +100,21 @@ func (b *builder) kpi(k collectors.KPI, lower ...Duration) {
 // bounds are:
 //
 //	(k + z²/2 ± z √(k (n-k)/n + z²/4)) / (n + z²)
-func (b *builder) wilsonBound(part, whole recordedCount, name, op, side string, w Duration) {
-	z := b.zScore()
-	b.derived(whole.by, name, op, w, "(%[1]s + %[3]v %[4]s %[5]v * sqrt(clamp_min(%[1]s * (1 - %[1]s / (%[2]s > 0)), 0) + %[6]v)) / (%[2]s "+
+func (r *recorder) wilsonBound(part, whole recordedCount, name, op, side string, w Duration) {
+	z := r.zScore()
+	r.derived(whole.by, name, op, w, "(%[1]s + %[3]v %[4]s %[5]v * sqrt(clamp_min(%[1]s * (1 - %[1]s / (%[2]s > 0)), 0) + %[6]v)) / (%[2]s "+
 		"+ %[7]v)",
-		b.increase(part, w), b.increase(whole, w), round(z*z/2), side, z, round(z*z/4), round(z*z))
+		r.increase(part, w), r.increase(whole, w), round(z*z/2), side, z, round(z*z/4), round(z*z))
 }
 
 // zScore returns the half-width of the configured confidence interval in standard deviations.
-func (b *builder) zScore() float64 { return round(math.Sqrt2 * math.Erfinv(b.cfg.Confidence)) }
+func (r *recorder) zScore() float64 { return round(math.Sqrt2 * math.Erfinv(r.cfg.Confidence)) }
 
 // increases records the increase of each count over each window.
-func (b *builder) increases(windows []Duration, list ...recordedCount) {
+func (r *recorder) increases(windows []Duration, list ...recordedCount) {
 	for _, c := range list {
 		for _, w := range windows {
-			b.increase(c, w)
+			r.increase(c, w)
 		}
 	}
 }
@@ -104,55 +122,55 @@ func (b *builder) increases(windows []Duration, list ...recordedCount) {
 // increase records a count's increase over a window and returns the name of the series. For windows
 // longer than a day, it sums the recorded hourly increases, which reads about a hundredth of the
 // samples.
-func (b *builder) increase(c recordedCount, w Duration) string {
-	if w > day && slices.Contains(b.cfg.Windows, hour) {
-		return b.derived(c.by, c.name, "increase", w, "sum_over_time(%s["+w.String()+":1h])", b.increase(c, hour))
+func (r *recorder) increase(c recordedCount, w Duration) string {
+	if w > day && slices.Contains(r.cfg.Windows, hour) {
+		return r.derived(c.by, c.name, "increase", w, "sum_over_time(%s["+w.String()+":1h])", r.increase(c, hour))
 	}
-	e := b.scope.Count(c.count, w.window(), "", c.by...)
+	e := r.scope.Count(c.count, w.window(), "", c.by...)
 	if c.whole != nil {
-		return b.derived(c.by, c.name, "increase", w, "%s or 0 * %s", mustPromQL(e), b.increase(*c.whole, w))
+		return r.derived(c.by, c.name, "increase", w, "%s or 0 * %s", mustPromQL(e), r.increase(*c.whole, w))
 	}
-	return b.record(c.by, c.name, "increase", w, e)
+	return r.record(c.by, c.name, "increase", w, e)
 }
 
 // quantile adds recording rules for a quantile of a histogram, and for the histogram's count and
 // buckets. The histogram is the one whose average the given KPI reports.
-func (b *builder) quantile(k collectors.KPI, q float64, w Duration) {
-	b.increase(count(k.Denominator), w)
+func (r *recorder) quantile(k collectors.KPI, q float64, w Duration) {
+	r.increase(count(k.Denominator), w)
 	name := k.Denominator.Series[0].Metric.Name
-	b.derived(perBot, name, fmt.Sprintf("p%v_", 100*q), w, "histogram_quantile(%[2]v, %[1]s)", b.buckets(k, w), q)
+	r.derived(perBot, name, fmt.Sprintf("p%v_", 100*q), w, "histogram_quantile(%[2]v, %[1]s)", r.buckets(k, w), q)
 }
 
-func (b *builder) buckets(k collectors.KPI, w Duration) string {
+func (r *recorder) buckets(k collectors.KPI, w Duration) string {
 	by := slices.Concat(perBot, []metric.Label{promql.LE})
-	s := b.scope.Buckets(k)
+	s := r.scope.Buckets(k)
 	name := s.Def().Name + "_bucket"
-	if w > day && slices.Contains(b.cfg.Windows, hour) {
-		return b.derived(by, name, "increase", w, "sum_over_time(%s["+w.String()+":1h])", b.buckets(k, hour))
+	if w > day && slices.Contains(r.cfg.Windows, hour) {
+		return r.derived(by, name, "increase", w, "sum_over_time(%s["+w.String()+":1h])", r.buckets(k, hour))
 	}
-	return b.record(by, name, "increase", w, s.Increase(w.window()).Sum(by...))
+	return r.record(by, name, "increase", w, s.Increase(w.window()).Sum(by...))
 }
 
 // users adds recording rules for a subset of the unique users, such as returning users. For each
 // rolling window, they record the subset's size and its share of all users.
-func (b *builder) users(subset collectors.Count) {
+func (r *recorder) users(subset collectors.Count) {
 	by := slices.Concat(perBot, []metric.Label{collectors.Window})
 	part := count(subset)
-	module := b.module
-	b.module = "engagement"
-	active := b.record(by, collectors.UsersActive.Name, "sum", 0, b.scope.Of(collectors.UsersActive).Now().Sum(by...))
-	b.module = module
-	name := b.record(by, part.name, "sum", 0, b.scope.Series(subset.Series[0]).Now().Sum(by...))
-	b.derived(by, part.name+"_per_"+withoutPrefix(collectors.UsersActive.Name), "ratio", 0, "%s / (%s > 0)", name, active)
+	module := r.module
+	r.module = "engagement"
+	active := r.record(by, collectors.UsersActive.Name, "sum", 0, r.scope.Of(collectors.UsersActive).Now().Sum(by...))
+	r.module = module
+	name := r.record(by, part.name, "sum", 0, r.scope.Series(subset.Series[0]).Now().Sum(by...))
+	r.derived(by, part.name+"_per_"+withoutPrefix(collectors.UsersActive.Name), "ratio", 0, "%s / (%s > 0)", name, active)
 }
 
-func (b *builder) record(by []metric.Label, name, op string, w Duration, e promql.Expr) string {
-	return b.derived(by, name, op, w, "%s", mustPromQL(e))
+func (r *recorder) record(by []metric.Label, name, op string, w Duration, e promql.Expr) string {
+	return r.derived(by, name, op, w, "%s", mustPromQL(e))
 }
 
 // derived records a formatted expression under the conventional name level:metric:operation, and
 // returns that name. It adds nothing if a rule with that name exists.
-func (b *builder) derived(by []metric.Label, name, op string, w Duration, format string, args ...any) string {
+func (r *recorder) derived(by []metric.Label, name, op string, w Duration, format string, args ...any) string {
 	level := make([]string, len(by))
 	for i, l := range by {
 		level[i] = l.Name
@@ -161,14 +179,14 @@ func (b *builder) derived(by []metric.Label, name, op string, w Duration, format
 		op += w.String()
 	}
 	full := strings.Join(level, "_") + ":" + name + ":" + op
-	b.add(Record{Name: full, Expr: fmt.Sprintf(format, args...), Slow: w > 6*hour})
+	r.add(Record{Name: full, Expr: fmt.Sprintf(format, args...), Slow: w > 6*hour})
 	return full
 }
 
-func (b *builder) add(r Record) {
-	r.Module = b.module
-	if !slices.ContainsFunc(b.records, func(o Record) bool { return o.Name == r.Name }) {
-		b.records = append(b.records, r)
+func (r *recorder) add(record Record) {
+	record.Module = r.module
+	if !slices.ContainsFunc(r.records, func(o Record) bool { return o.Name == record.Name }) {
+		r.records = append(r.records, record)
 	}
 }
 
