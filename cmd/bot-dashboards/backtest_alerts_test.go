@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/prometheus/model/labels"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
@@ -94,11 +95,26 @@ func TestBacktestStepDependsOnTheWindowAndThePendingPeriod(t *testing.T) {
 // The handover rate rose from 10% to 40% three hours ago, so both rules of the alert fire.
 func TestBacktestFindsARateThatIsWorseThanUsual(t *testing.T) {
 	program := proctest.Tool(t, "PROMETHEUS")
-	rise := incident{rule: "shop", length: 3 * time.Hour, detected: `kpi="handover",direction="up"`, series: []growth{
-		steady(`bot_events_total{kind="message.user"}`, 400), steady(startedChats, 100), {handoverChats, 10, 40},
-	}}
 	end := time.Now().Truncate(time.Minute)
-	c := &checker{startPrometheus(t, program, t.TempDir(), writeIncidents(t, []incident{rise}, end)).api(t), end, 6 * time.Hour}
+	set := seriesSet{}
+	for minute := range 48*60 + 1 {
+		add := func(name string, value float64, more ...string) {
+			series := labels.FromStrings(append(more, "__name__", name, "job", "bots", "instance", "a")...)
+			set.add(series, end.Add(time.Duration(minute-48*60)*time.Minute), value)
+		}
+		hours := float64(minute) / 60
+		rising := max(0, hours-45)
+		add("bot_exporter_ready", 1)
+		add("bot_events_total", 400*hours, "kind", "message.user")
+		add("bot_chats_started_total", 100*hours, "bot", "shop", "channel", "web & app")
+		add("bot_handover_chats_total", 10*hours+30*rising, "bot", "shop", "channel", "web & app")
+		add("bot_baseline_deviation", rising/1.5, "bot", "shop", "channel", "web & app", "kpi", "handover", "direction", "up")
+		add("bot_chats_started_total", 5000*hours, "bot", "shop", "channel", "voice")
+		add("bot_handover_chats_total", 500*hours, "bot", "shop", "channel", "voice")
+	}
+	data := t.TempDir()
+	set.write(t, data)
+	c := &checker{startPrometheus(t, program, t.TempDir(), data).api(t), end, 6 * time.Hour}
 	var out strings.Builder
 	require.NoError(t, c.backtest(t.Context(), rules.Defaults(), &out))
 	require.Regexp(t, `(?m)^BotHandoverRateHigh +bots shop web & app +1 .*\(still firing\)$`, out.String())

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -75,7 +76,9 @@ func TestBacktestIgnoresTheAlertsThatReallyFired(t *testing.T) {
 	for below, want := range map[string]int{"3.2": 0, "3.3": 1} {
 		cfg, _, err := dashboards.Load(strings.NewReader("rules: {alerts: {BotCSATLow: {below: " + below + "}}}"))
 		require.NoError(t, err)
-		found, err := (&checker{api, atMinute(200), 3 * time.Hour}).firings(t.Context(), kpiRules(t, cfg.Rules)["BotCSATLow"])
+		alerts := rules.AlertRules(cfg.Rules)
+		csatLow := alerts[slices.IndexFunc(alerts, func(a *rules.Alert) bool { return a.Name == "BotCSATLow" })]
+		found, err := (&checker{api, atMinute(200), 3 * time.Hour}).firings(t.Context(), csatLow)
 		require.NoError(t, err)
 		require.Len(t, found, want, "below %s", below)
 	}

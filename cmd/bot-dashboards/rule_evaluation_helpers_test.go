@@ -5,7 +5,10 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 
+	v1 "github.com/prometheus/client_golang/api/prometheus/v1"
+	"github.com/prometheus/common/model"
 	"github.com/prometheus/prometheus/model/labels"
 	"github.com/prometheus/prometheus/promql"
 	"github.com/prometheus/prometheus/tsdb/chunkenc"
@@ -79,4 +82,23 @@ func (set seriesSet) history() (history promtest.History) {
 	}
 	slices.SortFunc(history, func(a, b promql.Series) int { return labels.Compare(a.Metric, b.Metric) })
 	return history
+}
+
+// instantQuery sends Prometheus an instant query.
+func instantQuery(t *testing.T, api v1.API, expr string, at time.Time) (found promql.Vector) {
+	t.Helper()
+	result, _, _, err := api.Query(t.Context(), expr, at)
+	require.NoError(t, err, expr)
+	for _, sample := range result.(model.Vector) {
+		found = append(found, promql.Sample{Metric: labelsOfMetric(sample.Metric), F: float64(sample.Value)})
+	}
+	return found
+}
+
+func labelsOfMetric(m model.Metric) labels.Labels {
+	set := labels.NewBuilder(labels.EmptyLabels())
+	for name, value := range m {
+		set.Set(string(name), string(value))
+	}
+	return set.Labels()
 }

@@ -33,7 +33,7 @@ func dashboardPanel(t *testing.T, uid, title string) (dashboards.Dashboard, *das
 	t.Helper()
 	all, err := botTableDashboards()
 	require.NoError(t, err)
-	d := browser{boards: all}.dashboard(t, uid)
+	d := all[slices.IndexFunc(all, func(d dashboards.Dashboard) bool { return d.UID == uid })]
 	i := slices.IndexFunc(d.Panels, func(p dashboards.Panel) bool { return *p.Title == title })
 	require.GreaterOrEqual(t, i, 0, "%s has no panel %q", uid, title)
 	return d, &d.Panels[i]

@@ -21,6 +21,9 @@
 //   - output: the formats for Prometheus, the Prometheus Operator and Grafana, and the generated documentation.
 //   - deploy: tests of the handwritten files that depend on the rules, such as the runbooks.
 //
+// The directory scenarios tests every rule with a problem that makes it fire, and benchmark measures
+// delays and false alarms.
+//
 // # Alerts
 //
 // Each alert is declared by an alertSpec, which holds the key of its settings, their defaults, and

@@ -251,18 +251,17 @@ var firingCases = []firingCase{
 	{"BotSeriesNearLimit", "1m", `bot_exporter_series 10+10x60; bot_exporter_series_limit 400x60`, []string{"30m"}, []string{"55m"}},
 }
 
-// Each alert fires and resolves as expected. The resulting
-// notifications are compared with testdata/messages.txt.
-func TestEveryAlertFires(t *testing.T) {
+// The cases add histories that a scenario cannot express, such as holidays, restarts and missing scrapes. A new alert
+// needs none. The resulting notifications are compared with testdata/messages.txt.
+func TestAlertsFireAndResolveInEdgeCases(t *testing.T) {
 	_, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
-	rules, fire, messages := map[string][]*Alert{}, map[string]bool{}, map[string]string{}
+	rules, messages := map[string][]*Alert{}, map[string]string{}
 	for _, a := range alerts {
 		rules[a.Name] = append(rules[a.Name], a)
 	}
 	for _, f := range firingCases {
 		name, severity, _ := strings.Cut(f.alert, " ")
-		fire[name] = fire[name] || len(f.fires) > 0
 		t.Run(f.alert, func(t *testing.T) {
 			every, past := parseDuration(t, f.interval), f.history(t)
 			on, until := map[time.Duration]bool{}, time.Duration(0)
@@ -296,9 +295,6 @@ func TestEveryAlertFires(t *testing.T) {
 				assert.True(t, on[parseDuration(t, at).Truncate(every)], "does not fire after %s: %s", at, f.series)
 			}
 		})
-	}
-	for name := range rules {
-		require.True(t, fire[name], "%s never fires: add a case to firingCases", name)
 	}
 	var text strings.Builder
 	for _, title := range slices.Sorted(maps.Keys(messages)) {

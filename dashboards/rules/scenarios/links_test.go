@@ -1,7 +1,6 @@
-package main
+package scenarios
 
 import (
-	"maps"
 	"net/url"
 	"path"
 	"slices"
@@ -12,14 +11,12 @@ import (
 
 	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
-	v1 "github.com/prometheus/client_golang/api/prometheus/v1"
 	"github.com/prometheus/common/model"
 	"github.com/prometheus/prometheus/model/labels"
 	prom "github.com/prometheus/prometheus/promql"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards"
 	"github.com/bot-exporter/bot-exporter/dashboards/grafanatest"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
@@ -30,81 +27,22 @@ import (
 // 1366x768 pixels. About 620 pixels remain for the dashboard, and a line takes 38.
 const firstScreen = 16
 
-// kpiRules returns the alerting rules that fire for a bot, keyed like incident.rule.
-func kpiRules(t *testing.T, cfg rules.Config) map[string]*rules.Alert {
-	t.Helper()
-	_, alerts, err := rules.Rules(cfg)
-	require.NoError(t, err)
-	found := map[string]*rules.Alert{}
-	for _, a := range alerts {
-		name := strings.TrimSpace(a.Key + " " + a.Window + a.Labels["baseline"])
-		// Each budget has its own copy of the rules. Keep the copy for the bot of the rule's incident.
-		budget := a.Labels["budget"]
-		if slices.Contains(a.Expr.Labels(), metric.Bot.Name) && (found[name] == nil || strings.HasPrefix(budget, incident{rule: name}.bot()+" ")) {
-			found[name] = a
-		}
-	}
-	return found
-}
-
-// incidentConfig returns the default configuration with the budgets of the incidents.
-func incidentConfig() dashboards.Config {
-	cfg := dashboards.Defaults()
-	for _, i := range incidents {
-		if i.budget > 0 {
-			cfg.Rules.Budgets = append(cfg.Rules.Budgets, rules.Budget{Bot: rules.Name(i.bot()), Amount: rules.Amount(i.budget)})
-		}
-	}
-	return cfg
-}
-
-// tunedConfig returns the configuration of a user who has changed the thresholds of some alerts, which
-// therefore do not compare with usual values.
-func tunedConfig(t *testing.T) dashboards.Config {
-	t.Helper()
-	cfg, _, err := dashboards.Load(strings.NewReader(`
-rules:
-  alerts:
-    BotHandoverRateHigh: {above: 0.35}
-    BotHandoverFell: {min_count: 25}
-    BotCSATDropped: {min_count: 150}
-    BotSegmentUnhealthy: {margin: 0.14}
-    BotEvaluationScoreDropped: {min_count: 40}
-`))
-	require.NoError(t, err)
-	return cfg
-}
-
-func TestEveryKPIAlertHasAnIncident(t *testing.T) {
-	ruleNames := func(list []incident) (names []string) {
-		for _, i := range list {
-			names = append(names, i.rule)
-		}
-		slices.Sort(names)
-		return slices.Compact(names)
-	}
-	defaults := slices.Collect(maps.Keys(kpiRules(t, incidentConfig().Rules)))
-	require.ElementsMatch(t, defaults, ruleNames(incidents), "every rule of a KPI alert needs an entry in incidents")
-	tuned := slices.Collect(maps.Keys(kpiRules(t, tunedConfig(t).Rules)))
-	require.Subset(t, ruleNames(slices.Concat(incidents, tunedIncidents)), tuned, "a rule that only tuned alerts have needs an entry in tunedIncidents")
-}
-
 // The test causes every KPI alert, and follows the links from its notification and
 // from the overview. The first screen of the dashboard must have a chart that ends with the incident.
 // The link from the alert history must open a time range that includes the alert.
-func TestAlertLinksOpenAChartOfTheProblem(t *testing.T) {
+func TestEveryAlertLinkOpensAChartOfTheProblem(t *testing.T) {
 	// The packaged dashboards must work with a user's budgets.
-	b, active := followAlertLinks(t, incidents, incidentConfig().Rules, dashboards.Defaults())
+	b, active := followAlertLinks(t, defaultRules(), dashboards.Defaults())
 
 	t.Run("history", func(t *testing.T) {
-		later := browser{b.history, b.boards, incidentsEnd.Add(5 * oneDay)}
+		later := browser{b.history, b.boards, now.Add(5 * day)}
 		for _, name := range []string{"BotSilent", "BotFallbackRateHigh"} {
 			alert := active[slices.IndexFunc(active, func(a promtest.Alert) bool { return a.Name == name })]
 			link, err := url.Parse(later.alertLink(t, "Alert history (last 7 days)", alert))
 			require.NoError(t, err)
 			assert.Equal(t, "/d/bot-chats", link.Path)
 			assert.WithinRange(t, unixMillis(t, link.Query().Get("from")), alert.From.Add(-4*time.Hour), alert.From.Add(-time.Hour))
-			assert.WithinRange(t, unixMillis(t, link.Query().Get("to")), incidentsEnd, incidentsEnd.Add(2*time.Hour))
+			assert.WithinRange(t, unixMillis(t, link.Query().Get("to")), now, now.Add(2*time.Hour))
 
 			link, err = url.Parse(b.alertLink(t, "Alert history (last 7 days)", alert))
 			require.NoError(t, err)
@@ -128,54 +66,36 @@ func TestOverviewLinksToTheStartOfALongIncident(t *testing.T) {
 }
 
 func TestLinksOfTunedAlertsOpenAChartOfTheProblem(t *testing.T) {
-	cfg := tunedConfig(t)
-	followAlertLinks(t, tunedIncidents, cfg.Rules, cfg)
+	followAlertLinks(t, tunedRules(), tunedRules().cfg)
 }
 
-// followAlertLinks causes the incidents, and checks the links of their alerts in a subtest for each.
-// It returns a browser for the same data, and the firing alerts.
-func followAlertLinks(t *testing.T, list []incident, cfg rules.Config, boardConfig dashboards.Config) (browser, []promtest.Alert) {
+// followAlertLinks causes the problems of all scenarios for a set of rules at once, and checks the links of their
+// alerts in a subtest for each. It returns a browser for the same data, and the firing alerts.
+func followAlertLinks(t *testing.T, set *ruleSet, boardConfig dashboards.Config) (browser, []promtest.Alert) {
 	t.Helper()
-	const longestWait = time.Hour // of any rule's "for"
-	server := promtest.Server{From: incidentsEnd.Add(-longestWait), Until: incidentsEnd, Interval: time.Minute}
-	evaluation := promtest.LoadAllRules(t, requiredRules(t, cfg)).Evaluate(t, incidentSeries(t, list, incidentsEnd).history(), server)
-	active := slices.DeleteFunc(evaluation.Alerts(), func(a promtest.Alert) bool { return !a.Until.After(incidentsEnd) })
+	list := slices.DeleteFunc(slices.Clone(scenarios), func(s scenario) bool { return s.ruleSet() != set || s.chart == chart{} })
+	evaluation := promtest.LoadAllRules(t, set.files).Evaluate(t, history(t, list...), serverUntil(now))
+	active := stillFiring(evaluation)
 	boards, err := dashboards.All(boardConfig)
 	require.NoError(t, err)
-	b := browser{slices.Concat(evaluation.History(), evaluation.ActiveSince()), boards, incidentsEnd.Add(20 * time.Second)}
-	byName := kpiRules(t, cfg)
+	b := browser{slices.Concat(evaluation.History(), evaluation.ActiveSince()), boards, now.Add(20 * time.Second)}
 
-	for _, i := range list {
-		t.Run(i.name(), func(t *testing.T) {
-			rule := byName[i.rule]
-			require.NotNil(t, rule, "there is no such rule")
-			alert, ok := findAlert(active, rule, i.bot())
-			require.True(t, ok, "the incident does not cause the alert")
-			longest := max(3*time.Hour, 10*i.length)
+	for _, s := range list {
+		t.Run(s.name(), func(t *testing.T) {
+			rule, alert := s.alert(t), s.requireAlert(t, active)
+			longest := max(3*time.Hour, 10*s.lasts)
 			if rule.Labels["baseline"] == "fixed" { // no series says which of the rule's windows fired, so the link must also show a slow rise
-				longest = max(longest, oneDay)
+				longest = max(longest, day)
 			}
 			t.Run("notification", func(t *testing.T) {
-				b.requireProblemVisible(t, alert.Annotation(t, "dashboard_url", incidentsEnd), longest, i, rule)
+				b.requireProblemVisible(t, alert.Annotation(t, "dashboard_url", now), longest, s, rule)
 			})
 			t.Run("overview", func(t *testing.T) {
-				b.requireProblemVisible(t, b.alertLink(t, "Firing alerts", alert), longest, i, rule)
+				b.requireProblemVisible(t, b.alertLink(t, "Firing alerts", alert), longest, s, rule)
 			})
 		})
 	}
 	return b, active
-}
-
-// findAlert returns the alert of a rule for a bot.
-func findAlert(active []promtest.Alert, rule *rules.Alert, bot string) (promtest.Alert, bool) {
-	for _, a := range active {
-		sameLabel := func(name string) bool { return a.Labels.Get(name) == rule.Labels[name] }
-		sameRule := a.Name == rule.Name && sameLabel("window") && sameLabel("baseline")
-		if sameRule && a.Labels.Get("bot") == bot {
-			return a, true
-		}
-	}
-	return promtest.Alert{}, false
 }
 
 func unixMillis(t *testing.T, text string) time.Time {
@@ -206,7 +126,7 @@ func (b browser) alertLink(t *testing.T, title string, alert promtest.Alert) str
 	p := &board.Panels[slices.IndexFunc(board.Panels, func(p dashboards.Panel) bool { return *p.Title == title })]
 	s := grafanatest.Renderer{T: t, Board: board}
 	table := s.TableOf(p, func(expr string) prom.Vector {
-		return b.history.At(t, dashboards.View{Range: oneDay, Step: time.Hour, End: b.now}.Fill(expr), b.now)
+		return b.history.At(t, dashboards.View{Range: day, Step: time.Hour, End: b.now}.Fill(expr), b.now)
 	})
 	rows := slices.DeleteFunc(table.Rows, func(row map[string]any) bool {
 		return row["Alert"] != alert.Name || row["Bot"] != alert.Labels.Get("bot")
@@ -216,25 +136,6 @@ func (b browser) alertLink(t *testing.T, title string, alert promtest.Alert) str
 	return link[strings.Index(link, "/d/"):]
 }
 
-// instantQuery sends Prometheus an instant query.
-func instantQuery(t *testing.T, api v1.API, expr string, at time.Time) (found prom.Vector) {
-	t.Helper()
-	result, _, _, err := api.Query(t.Context(), expr, at)
-	require.NoError(t, err, expr)
-	for _, sample := range result.(model.Vector) {
-		found = append(found, prom.Sample{Metric: labelsOfMetric(sample.Metric), F: float64(sample.Value)})
-	}
-	return found
-}
-
-func labelsOfMetric(m model.Metric) labels.Labels {
-	set := labels.NewBuilder(labels.EmptyLabels())
-	for name, value := range m {
-		set.Set(string(name), string(value))
-	}
-	return set.Labels()
-}
-
 // line is a series in a chart, with its first and last value.
 type line struct {
 	name        string
@@ -242,12 +143,12 @@ type line struct {
 }
 
 // requireProblemVisible opens a link and checks the alert's chart on the first screen.
-func (b browser) requireProblemVisible(t *testing.T, address string, longest time.Duration, i incident, rule *rules.Alert) {
+func (b browser) requireProblemVisible(t *testing.T, address string, longest time.Duration, s scenario, rule *rules.Alert) {
 	t.Helper()
 	link, err := url.Parse(address)
 	require.NoError(t, err)
 	d, parameters := b.dashboard(t, path.Base(link.Path)), link.Query()
-	require.Equal(t, i.bot(), parameters.Get("var-bot"), address)
+	require.Equal(t, s.bot(), parameters.Get("var-bot"), address)
 	require.Equal(t, "now", parameters.Get("to"), address)
 	var length time.Duration
 	if text, relative := strings.CutPrefix(parameters.Get("from"), "now-"); relative {
@@ -274,30 +175,32 @@ func (b browser) requireProblemVisible(t *testing.T, address string, longest tim
 			lines = append(lines, b.lines(t, p, selected, length)...)
 		}
 	}
-	require.True(t, i.shownBy(lines), "the first screen of %s does not show the incident; the alert's chart has the lines %v", address, lines)
+	require.True(t, s.chart.shownBy(lines, s.bot()), "the first screen of %s does not show the incident; the alert's chart has the lines %v", address, lines)
 }
 
-// shownBy reports whether the incident's line ends beyond its reference.
-func (i incident) shownBy(lines []line) bool {
+// shownBy reports whether the chart's line ends beyond its reference.
+func (c chart) shownBy(lines []line, bot string) bool {
+	c.line = strings.ReplaceAll(c.line, "BOT", bot)
+	c.reference = strings.ReplaceAll(c.reference, "BOT", bot)
 	margin := 1.0
-	if i.reference == ownStart || strings.HasPrefix(i.reference, usualLine) || strings.Contains(i.reference, lastWeekLine) {
+	if c.reference == ownStart || strings.HasPrefix(c.reference, usualLine) || strings.Contains(c.reference, lastWeekLine) {
 		margin = 1.1 // two measured values always differ a little
 	}
 	beyond := func(value, reference float64) bool {
-		if i.below {
+		if c.below {
 			return margin*value < reference
 		}
 		return value > margin*reference
 	}
 	lines = append(lines, line{name: zeroLine})
 	for _, value := range lines {
-		if value.name != i.value {
+		if value.name != c.line {
 			continue
 		}
-		if i.reference == ownStart {
+		if c.reference == ownStart {
 			return beyond(value.last, value.first)
 		}
-		return slices.ContainsFunc(lines, func(l line) bool { return l.name == i.reference && beyond(value.last, l.last) })
+		return slices.ContainsFunc(lines, func(l line) bool { return l.name == c.reference && beyond(value.last, l.last) })
 	}
 	return false
 }
