@@ -1,5 +1,5 @@
 // Package why implements the why command, which finds what failing chats, replies or calls have in common, in order to explain an
-// alert or a change in a KPI. The command (command.go) reads the events (reading.go), and prints the answer (output.go).
+// alert or a change in a KPI. The command (command.go) reads the events (read_stream.go), and prints the answer (output.go).
 //
 // A "case" is one such chat, reply or call, and a "bad" case is one that failed. The "factors" of a
 // case are its attributes, such as its channel, topic or model (see chats.DimensionValue).
