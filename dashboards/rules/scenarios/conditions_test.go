@@ -12,7 +12,7 @@ import (
 
 // The test compares each rule's PromQL with its condition, on random histories that fall on both sides of the thresholds.
 func TestEveryRuleMatchesItsCondition(t *testing.T) {
-	const minRounds, maxRounds, minPerSide = 20, 200, 60
+	const minRounds, maxRounds, minPerSide = 100, 200, 60
 	for _, s := range scenarios {
 		if s.condition == nil {
 			continue
