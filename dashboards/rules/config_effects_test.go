@@ -211,6 +211,17 @@ func TestAlertsAndSettingsAreDocumented(t *testing.T) {
 	}
 }
 
+func TestRuleThatTheReferenceOmitsHasItsWholeConditionAsAComment(t *testing.T) {
+	alerts, err := documentedRules(Defaults())
+	require.NoError(t, err)
+	page := alertReference(t)
+	omitted := slices.DeleteFunc(alerts, func(a *Alert) bool { return strings.Contains(page, "Fires if "+a.Threshold+".") })
+	require.NotEmpty(t, omitted)
+	for _, a := range omitted {
+		require.Contains(t, strings.ReplaceAll(a.prometheusRule(Defaults()).comment, "\n", " "), "Fires if "+a.Threshold+".")
+	}
+}
+
 func TestGeneralSettingsReachTheGeneratedFiles(t *testing.T) {
 	cfg, err := decodeConfig(`{anchored: true, namespace: bots, labels: {team: shop}, datasource: mimir, optional_recording_rules: false,
   grafana_url: "https://grafana.example.com", runbook_url: "https://wiki.example.com", alerts: {BotMemoryNearLimit: 7}}`)

@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"text/template"
 
 	"go.yaml.in/yaml/v3"
@@ -23,7 +24,20 @@ func readme(cfg Config) (*bytes.Buffer, error) {
 	return &b, t.Execute(&b, cfg)
 }
 
-// documentedRules returns the rules that the documentation describes. Besides the configured rules,
+// referenceRules returns the rules that the alert reference lists.
+var referenceRules = sync.OnceValue(func() []*Alert { return AlertRules(Defaults().withExampleBudget()) })
+
+// conditionComment says when the rule fires. It has only the first sentence if the alert reference has the others.
+func (a *Alert) conditionComment() string {
+	condition := a.Threshold
+	if slices.ContainsFunc(referenceRules(), func(listed *Alert) bool { return listed.Threshold == condition }) {
+		condition, _, _ = strings.Cut(condition, ". ")
+	}
+	sentences := strings.Join(strings.Fields(condition), " ")
+	return "Fires if " + strings.ReplaceAll(sentences, ". ", ".\n") + "."
+}
+
+// documentedRules returns the rules whose settings the documentation describes. Besides the configured rules,
 // these are the rules for a budget, and those that apply only if an alert's sensitivity is off.
 func documentedRules(cfg Config) ([]*Alert, error) {
 	cfg = cfg.withExampleBudget()
@@ -41,15 +55,9 @@ func documentedRules(cfg Config) ([]*Alert, error) {
 	b.asIfTuned = true
 	b.add(alertSpecs()...)
 	for _, a := range b.alerts {
-		if slices.ContainsFunc(alerts, func(other *Alert) bool { return a.Key == other.Key && a.Threshold == other.Threshold }) {
-			continue
+		if !slices.ContainsFunc(alerts, func(other *Alert) bool { return a.Key == other.Key && a.Threshold == other.Threshold }) {
+			alerts = append(alerts, a)
 		}
-		condition := "the sensitivity of " + a.Name + " is off and "
-		if sensitivityOf(cfg.Alerts[a.Name]) == "" {
-			condition = "you have changed a threshold or window, and "
-		}
-		a.Threshold = condition + a.Threshold
-		alerts = append(alerts, a)
 	}
 	return alerts, nil
 }

@@ -120,8 +120,7 @@ func alertGroups(cfg Config, module string, alerts []*Alert) []group {
 func (a *Alert) prometheusRule(cfg Config) rule {
 	r := rule{Alert: a.Name, Expr: promql.Indent(a.expr), Labels: a.labels(),
 		Annotations: a.annotations(cfg, func(text string) string { return text })}
-	condition, _, _ := strings.Cut(a.Threshold, ". ")
-	r.comment = strings.TrimSpace("Fires if " + strings.Join(strings.Fields(condition), " ") + ".\n" + a.comment)
+	r.comment = strings.TrimSpace(a.conditionComment() + "\n" + a.comment)
 	r.Annotations["summary"] = cmp.Or(a.facts, a.Summary)
 	r.Annotations["description"] += a.Cause + a.whyCommand()
 	// Only Prometheus alerts need a time range in the link. Grafana-managed alerts already link to
