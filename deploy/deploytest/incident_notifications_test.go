@@ -57,6 +57,7 @@ func TestIncidentSendsOneNotification(t *testing.T) {
 	assert.InDelta(t, 0.1, handovers[2]/handovers[1], 0.01)
 	ratings := received.figures(t, `^Bot shop on web: (\d+) CSAT ratings averaged (\S+) `+since+`, where (\S+) is usual\.$`)
 	assert.InDeltaSlice(t, []float64{incidentChats + 1, 2, 4}, ratings, 0.02)
+	received.assertShownInREADME(t)
 
 	alertmanager.Until("it has recorded the notifications", func() bool { return flushes(alertmanager) >= 3*len(want) })
 	require.Zero(t, alertmanager.Stop(syscall.SIGTERM))
@@ -208,9 +209,9 @@ func alertmanagerWithWebhook(t *testing.T, webhook http.Handler) func() *proctes
 
 // notificationLog is a webhook that records the alerts in each notification.
 type notificationLog struct {
-	mu        sync.Mutex
-	alerts    []string // "STATUS ALERT BASELINE to RECEIVER"
-	summaries []string
+	mu     sync.Mutex
+	alerts []string // "STATUS ALERT BASELINE to RECEIVER"
+	texts  []string // the summary and the description, each on one line
 }
 
 func (l *notificationLog) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -229,7 +230,7 @@ func (l *notificationLog) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer l.mu.Unlock()
 	for _, a := range message.Alerts {
 		l.alerts = append(l.alerts, fmt.Sprintf("%s %s %s to %s", a.Status, a.Labels["alertname"], a.Labels["baseline"], message.Receiver))
-		l.summaries = append(l.summaries, a.Annotations["summary"])
+		l.texts = append(l.texts, a.Annotations["summary"]+"\n"+a.Annotations["description"])
 	}
 }
 
@@ -251,8 +252,8 @@ func (l *notificationLog) figures(t *testing.T, pattern string) (numbers []float
 	t.Helper()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	match := regexp.MustCompile("(?m)" + pattern).FindStringSubmatch(strings.Join(l.summaries, "\n"))
-	require.NotNil(t, match, "no summary matches %s: %q", pattern, l.summaries)
+	match := regexp.MustCompile("(?m)" + pattern).FindStringSubmatch(strings.Join(l.texts, "\n"))
+	require.NotNil(t, match, "no summary matches %s: %q", pattern, l.texts)
 	t.Log(match[0])
 	for _, text := range match[1:] {
 		number, err := strconv.ParseFloat(text, 64)
@@ -260,4 +261,18 @@ func (l *notificationLog) figures(t *testing.T, pattern string) (numbers []float
 		numbers = append(numbers, number)
 	}
 	return numbers
+}
+
+// assertShownInREADME checks that the README's notification has been received, apart from the times and the learned value.
+func (l *notificationLog) assertShownInREADME(t *testing.T) {
+	t.Helper()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	shown := strings.Join(inREADME(t, `(?m)^> \*\*(.*)\*\*\n>\n> (.*)$`), "\n")
+	varying := regexp.MustCompile(`\w+ \d+ \d\d:\d\d UTC|\d+ are usual|\d{4}-\S+Z`)
+	var received []string
+	for _, text := range l.texts {
+		received = append(received, varying.ReplaceAllString(text, "X"))
+	}
+	assert.Contains(t, received, varying.ReplaceAllString(shown, "X"), "copy the notification on handovers into the README: %q", l.texts)
 }

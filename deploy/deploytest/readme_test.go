@@ -21,7 +21,7 @@ import (
 
 // readmeBlocks holds the README's shell blocks.
 type readmeBlocks struct {
-	demo, start, copyRules, copyDashboards, awaitScrape, publish string
+	demo, startEmbedded, sendEvent, startOnNATS, copyRules, copyDashboards string
 }
 
 func readREADMEBlocks(t *testing.T) readmeBlocks {
@@ -30,17 +30,32 @@ func readREADMEBlocks(t *testing.T) readmeBlocks {
 	require.Len(t, blocks, 6, "a test must run every shell block of the README")
 	return readmeBlocks{
 		demo:           blocks[0],
-		start:          blocks[1],
-		copyRules:      strings.ReplaceAll(blocks[2], " /etc/", " etc/"),
-		copyDashboards: fillPlaceholders(blocks[3]),
-		awaitScrape:    blocks[4],
-		publish:        blocks[5],
+		startEmbedded:  blocks[1],
+		sendEvent:      blocks[2],
+		startOnNATS:    blocks[3],
+		copyRules:      strings.ReplaceAll(blocks[4], " /etc/", " etc/"),
+		copyDashboards: fillPlaceholders(blocks[5]),
 	}
 }
 
-func TestREADMEBuildsAndRunsTheDemo(t *testing.T) {
-	t.Parallel()
-	testutil.Slow(t)
+// inREADME returns the groups of a pattern's first match in the README.
+func inREADME(t *testing.T, pattern string) []string {
+	t.Helper()
+	match := regexp.MustCompile(pattern).FindStringSubmatch(read(t, filepath.Join(root, "README.md")))
+	require.NotNil(t, match, "the README must match %s", pattern)
+	return match[1:]
+}
+
+// readmeYAML returns the README's YAML block that starts with the given text.
+func readmeYAML(t *testing.T, start string) string {
+	t.Helper()
+	block := inREADME(t, "(?ms)^ *```yaml\n(( *)"+start+".*?)^ *```$")
+	return regexp.MustCompile("(?m)^"+block[1]).ReplaceAllString(block[0], "")
+}
+
+// offlineBuildEnv returns the variables with which git finds this repository at its public address, and go finds its caches.
+func offlineBuildEnv(t *testing.T) []string {
+	t.Helper()
 	here, err := filepath.Abs(root)
 	require.NoError(t, err)
 	git := filepath.Join(t.TempDir(), "gitconfig")
@@ -49,64 +64,113 @@ func TestREADMEBuildsAndRunsTheDemo(t *testing.T) {
 	for _, cache := range []string{"GOCACHE", "GOMODCACHE"} {
 		env = append(env, cache+"="+strings.TrimSpace(succeeds(t, ".", "go", "env", cache)))
 	}
+	return env
+}
+
+func TestREADMEBuildsAndRunsTheDemo(t *testing.T) {
+	t.Parallel()
+	testutil.Slow(t)
 	pasted(t, strings.TrimSpace(readREADMEBlocks(t).demo)+` &
 until curl --silent http://127.0.0.1:9850/report | grep Containment; do sleep 0.1; done
 until curl --silent http://127.0.0.1:9850/metrics | grep ^bot_handover_requests_total; do sleep 0.1; done
-`, env...)
+`, offlineBuildEnv(t)...)
 }
 
-// readerMachine returns a script that sets up what the README's reader already has: a clone with the
-// programs in bin, a NATS server without a stream, and the directories of Prometheus and Grafana.
-func readerMachine(t *testing.T, natsServer string) string {
+// The module cache serves as a proxy, so that the last commit does not end up in it.
+func TestGoInstallProvidesBothPrograms(t *testing.T) {
+	t.Parallel()
+	testutil.Slow(t)
+	script := `set -e
+export GOPROXY="file://$GOMODCACHE/cache/download" GOPRIVATE=github.com/bot-exporter GOSUMDB=off
+export GOPATH="$PWD/go" GOMODCACHE= GOBIN= GOFLAGS="$GOFLAGS -modcacherw"
+` + section(t, "docs/how-to/install.md", "Install with Go")[0] + `
+bot-exporter --version
+bot-dashboards generate --output=generated
+ls generated/prometheus/rules generated/grafana/dashboards
+`
+	out := pasted(t, script, offlineBuildEnv(t)...)
+	assert.Contains(t, out, "bot-exporter, version ")
+	assert.Contains(t, out, "bot-handover.yml")
+	assert.Contains(t, out, "bot-overview.json")
+}
+
+// readerClone returns a script that sets up what the quick start leaves behind: a clone with the exporter in bin.
+func readerClone(t *testing.T) string {
 	t.Helper()
 	clone, err := filepath.Abs(root)
 	require.NoError(t, err)
-	return fmt.Sprintf(`set -e
-sudo() { "$@"; }
-nats() { %q "$@"; }
-mkdir -p bin etc/prometheus etc/grafana/provisioning/dashboards
-ln -s %q bin/bot-exporter
-ln -s %q deploy
-%q --jetstream --addr=127.0.0.1 --store_dir=nats 2> nats.log &
-until grep -qs 'Server is ready' nats.log; do sleep 0.1; done
-`, proctest.Tool(t, "NATS_CLI"), proctest.Program(t), filepath.Join(clone, "deploy"), natsServer)
+	return fmt.Sprintf("set -e\nmkdir bin\nln -s %q bin/bot-exporter\nln -s %q deploy\n", proctest.Program(t), filepath.Join(clone, "deploy"))
 }
 
-const countedHandover = `bot_handover_requests_total{bot="shop",cause="direct",channel="web",via="takeover"} 1`
+// readerServers returns a script that sets up a NATS server without a stream, and the directories of Prometheus and Grafana.
+func readerServers(t *testing.T) string {
+	t.Helper()
+	return fmt.Sprintf(`sudo() { "$@"; }
+nats() { %q "$@"; }
+mkdir -p etc/prometheus etc/grafana/provisioning/dashboards
+%q --jetstream --addr=127.0.0.1 --store_dir=nats 2> nats.log &
+until grep -qs 'Server is ready' nats.log; do sleep 0.1; done
+`, proctest.Tool(t, "NATS_CLI"), proctest.Tool(t, "NATS_SERVER"))
+}
 
-// The blocks are pasted together, so the event is lost unless the first block waits for the stream.
-func TestREADMECountsItsEventEveryTime(t *testing.T) {
+const (
+	awaitUserMessage = `until curl -s http://127.0.0.1:9850/metrics | grep -q '^bot_messages_total.*sender="user"} 1$'; do sleep 0.1; done` + "\n"
+	printStatusPage  = "curl -fsS http://127.0.0.1:9850/\n"
+)
+
+// stopExporter returns the README's command that stops the exporter, and a command that waits for a clean exit.
+func stopExporter(t *testing.T) string {
+	t.Helper()
+	return inREADME(t, "To stop the exporter, run `(.*?)`")[0] + "\nwait $pid\n"
+}
+
+// withoutTags returns the words of an HTML text, separated by single spaces.
+func withoutTags(html string) string {
+	return strings.Join(strings.Fields(regexp.MustCompile(`<[^<>]*>`).ReplaceAllString(html, " ")), " ")
+}
+
+// The blocks are pasted together, so the event is lost unless curl waits for the receiver.
+func TestREADMEShowsItsEventInTheReportEveryTime(t *testing.T) {
 	t.Parallel()
 	blocks := readREADMEBlocks(t)
-	script := readerMachine(t, proctest.Tool(t, "NATS_SERVER")) + blocks.start + blocks.publish
-	script += "until curl -sS http://127.0.0.1:9850/metrics | grep '^bot_handover_requests_total.* 1$'; do sleep 0.1; done\n"
+	report := inREADME(t, `<(.*)> now shows one user and one chat`)[0]
+	script := readerClone(t) + blocks.startEmbedded + blocks.sendEvent + awaitUserMessage
+	// A report ends at the last full second.
+	script += `sent=$(date +%s); until [ "$(date +%s)" -gt "$sent" ]; do sleep 0.1; done` + "\n"
+	script += "curl -fsS " + report + "\n" + printStatusPage + stopExporter(t)
 	times := 30
 	if testing.Short() {
 		times = 3
 	}
 	for range times {
-		require.Contains(t, pasted(t, script), "\n"+countedHandover+"\n")
+		out := pasted(t, script)
+		require.Contains(t, withoutTags(out), " Unique users 1 Chats 1 ")
+		require.NotContains(t, out, `id="problems"`)
 	}
 }
 
 func TestREADMELeadsFromAnEventToAlertsAndDashboards(t *testing.T) {
 	t.Parallel()
 	blocks := readREADMEBlocks(t)
-	scrapeConfig := regexp.MustCompile("(?ms)^ *```yaml\n(.*?)^ *```$").FindStringSubmatch(read(t, filepath.Join(root, "README.md")))
-	require.NotNil(t, scrapeConfig)
-	prometheusConfig := "global: {scrape_interval: 1s}\n" + regexp.MustCompile("(?m)^   ").ReplaceAllString(scrapeConfig[1], "")
+	publishToNATS := section(t, "docs/how-to/publish-events-nats.md", "Publish an event")[0]
+	sendCompleteChat := section(t, "events/README.md", "Send a complete chat")[1]
 
-	script := readerMachine(t, proctest.Tool(t, "NATS_SERVER")) + blocks.start + blocks.copyRules
+	script := readerClone(t) + blocks.startEmbedded + blocks.sendEvent + awaitUserMessage + stopExporter(t)
+	script += readerServers(t) + blocks.startOnNATS + blocks.copyRules
 	script += fmt.Sprintf(`cat > etc/prometheus/prometheus.yml <<'END'
+global: {scrape_interval: 1s}
 %sEND
 %q --config.file=etc/prometheus/prometheus.yml --web.listen-address=127.0.0.1:9090 --storage.tsdb.path=tsdb 2> prometheus.log &
-`, prometheusConfig, proctest.Tool(t, "PROMETHEUS"))
-	script += blocks.copyDashboards + blocks.awaitScrape + blocks.publish
-	script += `query() { curl -sS http://127.0.0.1:9090/api/v1/query --data-urlencode query@-; echo; }
-until query <<< 'sum by (job, bot) (sum_over_time(bot_chats_outcome_total[1h])) >= 3' | grep shop; do sleep 0.1; done
-curl -sS http://127.0.0.1:9090/api/v1/rules | grep -oE '"name":"Bot[A-Za-z]*"|"file":"[^"]*"|https?://[^/]*/d/' | sort -u
-nats stream info BOT_EVENTS --json | grep max_age
+`, readmeYAML(t, "rule_files:"), proctest.Tool(t, "PROMETHEUS"))
+	script += blocks.copyDashboards
+	script += `query() { curl -s http://127.0.0.1:9090/api/v1/query --data-urlencode query@-; echo; }
+until query <<< 'bot_exporter_ready == 1' | grep value; do sleep 0.1; done
 `
+	script += publishToNATS + awaitUserMessage + sendCompleteChat
+	script += `until query <<< 'sum by (job, bot) (sum_over_time(bot_chats_outcome_total[1h])) >= 3' | grep shop; do sleep 0.1; done
+curl -sS http://127.0.0.1:9090/api/v1/rules | grep -oE '"name":"Bot[A-Za-z]*"|https?://[^/]*/d/' | sort -u
+nats stream info BOT_EVENTS --json | grep max_age
+` + printStatusPage
 	tiles := map[string]float64{"Users (last $window)": 1, "Chats": 1, "Containment rate": 0, "Chat handover rate": 100, "CSAT score": 4}
 	for title := range tiles {
 		script += fmt.Sprintf("printf '%s: '\nquery <<'END'\n%s\nEND\n", title, overviewQuery(t, title))
@@ -122,12 +186,37 @@ grep '"title": "Bot overview"' ."$(sed -n 's/^ *path: //p' etc/grafana/provision
 	assert.Contains(t, out, fmt.Sprintf(`"max_age": %d,`, 22*24*time.Hour))
 	assert.Contains(t, out, "https://grafana.example.com/d/")
 	assert.NotContains(t, out, "localhost:3000")
-	assert.NotContains(t, out, "bot-recorded.yml")
 	assert.Contains(t, out, `"metric":{"bot":"shop","job":"bot-exporter"}`)
 	assert.Contains(t, out, `"name":"BotHandoverRateHigh"`)
 	assert.Contains(t, out, `"name":"BotCSATDropped"`)
 	assert.Contains(t, out, `folder: "Virtual assistant"`)
 	assert.Contains(t, out, "var/lib/grafana/dashboards/virtual-assistant/bot-overview.json")
+
+	problems := regexp.MustCompile(`(?s)id="problems">(.*?)</section>`).FindStringSubmatch(out)
+	require.NotNil(t, problems, "the README announces a problem on the status page")
+	assert.Contains(t, problems[1], "the stream has fewer than 3 replicas")
+	assert.Equal(t, 1, strings.Count(problems[1], "<p>"), "the README must explain every problem: %s", problems[1])
+}
+
+func TestREADMEShowsAShippedRule(t *testing.T) {
+	shown := regexp.MustCompile("(?m)^(.)").ReplaceAllString(readmeYAML(t, "- alert:"), "      $1")
+	assert.Contains(t, read(t, filepath.Join(root, inREADME(t, `\[Its rule\]\((.*?)\)`)[0])), shown)
+}
+
+// The benchmarks check or produce the figures in the reference.
+func TestREADMEFiguresMatchTheReference(t *testing.T) {
+	alerts := read(t, filepath.Join(deploy, "docs/reference/alerts.md"))
+	delay := inREADME(t, `from (\S+) to (\S+) at (\S+), after (\d+ days of learning), .* is (\d+) minutes at 1,000 chats a day, and (\S+) hours at 100\.`)
+	assert.Contains(t, alerts, fmt.Sprintf("start at %s, after %s", delay[2], delay[3]))
+	assert.Contains(t, alerts, "| Incident | 100 chats a day | 1,000 |")
+	assert.Regexp(t, fmt.Sprintf(`\| Handovers %s → %s \| %s h[^|]*\| %s min`, delay[0], delay[1], delay[5], delay[4]), alerts)
+
+	falseAlarms := inREADME(t, `\[(\S+ false alarms per bot in three months)\].* over (\d+ random bots from their first day)`)
+	assert.Contains(t, alerts, "raise "+falseAlarms[0])
+	assert.Contains(t, alerts, "of "+falseAlarms[1])
+
+	cost := inREADME(t, `\[(\S+ µs of CPU time)\]`)[0]
+	assert.Contains(t, read(t, filepath.Join(deploy, "docs/reference/capacity.md")), "| Count an event | "+cost+" in the exporter")
 }
 
 // overviewQuery returns the first query of a panel on the shipped overview dashboard, for the default time range.
