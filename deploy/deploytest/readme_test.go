@@ -153,6 +153,7 @@ func TestREADMELeadsFromAnEventToAlertsAndDashboards(t *testing.T) {
 	t.Parallel()
 	blocks := readREADMEBlocks(t)
 	publishToNATS := section(t, "docs/how-to/publish-events-nats.md", "Publish an event")[0]
+	startReceiver := section(t, "docs/how-to/send-events-http.md", "Start the receiver")[1]
 	sendCompleteChat := section(t, "events/README.md", "Send a complete chat")[1]
 
 	script := readerClone(t) + blocks.startEmbedded + blocks.sendEvent + awaitUserMessage + stopExporter(t)
@@ -166,7 +167,8 @@ global: {scrape_interval: 1s}
 	script += `query() { curl -s http://127.0.0.1:9090/api/v1/query --data-urlencode query@-; echo; }
 until query <<< 'bot_exporter_ready == 1' | grep value; do sleep 0.1; done
 `
-	script += publishToNATS + awaitUserMessage + sendCompleteChat
+	script += publishToNATS + awaitUserMessage + startReceiver
+	script += "until curl -fs http://127.0.0.1:4318/-/ready; do sleep 0.1; done\n" + sendCompleteChat
 	script += `until query <<< 'sum by (job, bot) (sum_over_time(bot_chats_outcome_total[1h])) >= 3' | grep shop; do sleep 0.1; done
 curl -sS http://127.0.0.1:9090/api/v1/rules | grep -oE '"name":"Bot[A-Za-z]*"|https?://[^/]*/d/' | sort -u
 nats stream info BOT_EVENTS --json | grep max_age
