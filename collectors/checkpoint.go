@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -36,12 +37,16 @@ var optionalSections = map[string]*metric.Def{
 
 var optionalMetrics = slices.Collect(maps.Values(optionalSections))
 
+// optionalSuffix follows a module's name in the name of the section for its optional families and their label limits.
+// Unlike optionalSections, it lets a module add a metric without being mentioned in this file.
+const optionalSuffix = "_optional"
+
 // IsOptionalSection reports whether the named section may be missing from a checkpoint, and may
 // therefore differ between replicas.
 func IsOptionalSection(section string) bool {
 	return optionalSections[section] != nil || section == slotsSection || section == session.VisitsSection ||
 		section == session.HandledSection || section == session.FailuresSection || section == BaselinesSection ||
-		section == DetectorsSection
+		section == DetectorsSection || strings.HasSuffix(section, optionalSuffix)
 }
 
 // optionalState returns the metric that is saved in the named optional section.
@@ -69,7 +74,10 @@ func (s *Set) smallSections() []codec.Section {
 		list = append(list, encodedSection(name, w))
 	}
 	for _, m := range s.modules {
-		list = append(list, sectionOfParts(m.Name, savers(m)))
+		list = append(list, sectionOfParts(m.Name, savers(m.required())))
+		if len(m.optional) > 0 {
+			list = append(list, sectionOfParts(m.Name+optionalSuffix, optionalSavers(m)))
+		}
 	}
 	return append(list, sectionOfParts(slotsSection, slotSavers(s.modules)))
 }
@@ -113,20 +121,40 @@ func encodedSection(name string, w *codec.Writer) codec.Section {
 	return codec.Section{Name: name, Version: moduleVersion, Write: func(to *codec.Writer) { to.Raw(w.Bytes()) }}
 }
 
-// savers returns everything that a module saves in its checkpoint section, keyed by name: its
-// stored metrics and its label limits.
-func savers(m *Module) map[string]metric.Saver {
+// required returns the families of the module's main checkpoint section.
+func (m *Module) required() []metric.Family {
+	return slices.DeleteFunc(slices.Clone(m.families), func(f metric.Family) bool { return slices.Contains(m.optional, f) })
+}
+
+// savers returns the parts of the checkpoint section for some families, keyed by name: their
+// stored metrics and their label limits.
+func savers(families []metric.Family) map[string]metric.Saver {
 	list := map[string]metric.Saver{}
-	for _, f := range m.families {
+	for _, f := range families {
 		if f, ok := f.(metric.Stateful); ok && !slices.Contains(optionalMetrics, f.Def()) {
 			list[f.Def().Name] = f
 		}
 	}
-	for _, l := range m.limits() {
+	for _, l := range limitsOf(families) {
 		if _, ok := list[l.Name()]; ok {
-			panic("BUG: duplicate limit " + l.Name() + " in module " + m.Name)
+			panic("BUG: duplicate limit " + l.Name())
 		}
 		list[l.Name()] = l
+	}
+	return list
+}
+
+// optionalSavers returns the parts of the section for a module's optional families. It includes the parts that other
+// families have in slotsSection, because either section can be missing. Parts are loaded in the order of their names.
+func optionalSavers(m *Module) map[string]metric.Saver {
+	list := savers(m.optional)
+	for _, l := range limitsOf(m.optional) {
+		list[l.Name()+".last_use"] = l.LastUse()
+	}
+	for _, f := range m.optional {
+		if f, ok := f.(metric.Retiring); ok {
+			list[f.Def().Name+".retired"] = f.Retired()
+		}
 	}
 	return list
 }
@@ -233,7 +261,13 @@ func (s *Set) restore(saved []RawSection, largeSections func(sectionReader) erro
 			continue
 		}
 		restored = append(restored, m)
-		if err := read(m.Name, moduleVersion, func(r *codec.Reader) { loadParts(r, savers(m)) }); err != nil {
+		if err := read(m.Name, moduleVersion, func(r *codec.Reader) { loadParts(r, savers(m.required())) }); err != nil {
+			return err
+		}
+		if _, ok := byName[m.Name+optionalSuffix]; !ok {
+			continue
+		}
+		if err := read(m.Name+optionalSuffix, moduleVersion, func(r *codec.Reader) { loadParts(r, optionalSavers(m)) }); err != nil {
 			return err
 		}
 	}

@@ -34,6 +34,7 @@ type Module struct {
 	Baselines   []*Baseline // the KPIs whose usual values are learned
 
 	families  []metric.Family    // the module's metrics with their values; Defs is derived from this list
+	optional  []metric.Family    // the families that older checkpoints lack; see optionalSuffix
 	kinds     []event.Kind       // event kinds for which the count function is called
 	field     string             // event field that the module needs, such as "data.topic"; empty if it only needs event kinds
 	itemLimit *metric.LabelLimit // limits the first label in [Baseline.Per]

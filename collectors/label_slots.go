@@ -46,10 +46,10 @@ func (s *Set) KeepRetiredSeries() {
 func slotSavers(modules []*Module) map[string]metric.Saver {
 	list := map[string]metric.Saver{}
 	for _, m := range modules {
-		for _, l := range m.limits() {
+		for _, l := range limitsOf(m.required()) {
 			list[m.Name+"."+l.Name()] = l.LastUse()
 		}
-		for _, f := range m.families {
+		for _, f := range m.required() {
 			if f, ok := f.(metric.Retiring); ok {
 				list[f.Def().Name] = f.Retired()
 			}
@@ -64,15 +64,15 @@ func slotSavers(modules []*Module) map[string]metric.Saver {
 func (s *Set) assumeLabelValuesUsed() {
 	endOfDay := s.Clock() - s.Clock()%int64(day) + int64(day)
 	for _, m := range s.modules {
-		for _, l := range m.limits() {
+		for _, l := range limitsOf(m.required()) {
 			l.AssumeUsed(max(endOfDay, s.Clock())) // the sum overflows on the last day that an int64 can represent
 		}
 	}
 }
 
-// limits returns the label limits of the module's metrics.
-func (m *Module) limits() (list []*metric.LabelLimit) {
-	for _, f := range m.families {
+// limitsOf returns the label limits of the families.
+func limitsOf(families []metric.Family) (list []*metric.LabelLimit) {
+	for _, f := range families {
 		if f, ok := f.(interface{ Limits() []*metric.LabelLimit }); ok {
 			for _, l := range f.Limits() {
 				if !slices.Contains(list, l) {

@@ -102,6 +102,7 @@ func invariants() []string {
 		`bot_reviewable_responses_total <= bot_messages_total{sender="bot"`,
 
 		`bot_handover_chats_total <= bot_chats_started_total`,
+		`bot_topic_handovers_total <= bot_handover_chats_total`,
 		`bot_handover_chats_total <= bot_chats_outcome_total{outcome="escalated" + bot_chats_open`,
 		`bot_handover_chats_total{via="takeover" <= bot_handover_requests_total{via="takeover"`,
 		`bot_handover_chats_total{via="ticket" <= bot_handover_requests_total{via="ticket"`,

@@ -1,16 +1,20 @@
 package collectors
 
 import (
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Metrics of the topics module, which counts closed chats by topic and outcome.
+// Metrics of the topics module, which counts closed chats and handovers by topic.
 var (
 	Topic      = metric.FreeFormLabel("topic", 100, metric.PerBotAndChannel)
 	TopicChats = metric.Counter("bot_topic_chats_total",
 		"Number of closed chats that had a topic, by the chat's last topic and its outcome.",
 		Topic, metric.EnumLabel[session.Outcome]("outcome"))
+	TopicHandovers = metric.Counter("bot_topic_handovers_total",
+		"Number of chats with a handover request, by the chat's topic at the first request, or else by the first topic after it.",
+		Topic)
 )
 
 // KPIs of topics.
@@ -46,15 +50,25 @@ func topicRate(chats Count) KPI {
 func newTopics(d deps) *Module {
 	limit := metric.NewLabelLimit("admitted", d.cfg.MaxTopics, Topic)
 	chats := metric.NewFreeFormCounterVec(TopicChats, d.pairs, d.overflow, limit)
+	// Handovers have their own limit and are left out of LabelOverflow. Otherwise they would change the counts of closed
+	// chats, on which replicas must agree even if they began to count handovers at different times.
+	handoverLimit := metric.NewLabelLimit("handovers", d.cfg.MaxTopics, Topic)
+	unreported := metric.NewSparseCounterVec(LabelOverflow, d.pairs)
+	handovers := metric.NewFreeFormCounterVec(TopicHandovers, d.pairs, unreported, handoverLimit)
 	return &Module{
 		Name: "topics", Title: "Topics",
-		families: []metric.Family{chats},
+		families: []metric.Family{chats, handovers},
+		optional: []metric.Family{handovers},
+		kinds:    event.Kinds(), // any event of a chat can name its topic
 		field:    "data.topic",
 		count: func(f *session.Fact) {
 			for i := range f.Closed {
 				if chat := &f.Closed[i]; chat.Started && chat.Topic != "" {
 					chats.Inc(chat.Pair, f.Clock, chat.Topic, chat.Outcome.String())
 				}
+			}
+			if f.HandoverTopic != "" {
+				handovers.Inc(f.Pair, f.Clock, f.HandoverTopic)
 			}
 		},
 		Signals: []Signal{

@@ -2,6 +2,7 @@ package collectors
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -42,4 +43,32 @@ func TestChatsBeyondTopicLimitCountAsOther(t *testing.T) {
 	for topic, want := range map[string]float64{"renamed": 1, "one more": 1, "topic0": 0, "topic1": 1, metric.Other: 1} {
 		t.Run(topic, func(t *testing.T) { require.Equal(t, want, n.Sum(TopicChats, Topic.Name, topic)) })
 	}
+}
+
+// One replica counts handovers by topic from the start. The other is upgraded later, so it admits another topic.
+func TestReplicasAgreeOnRequiredStateAfterUpgradesAtDifferentTimes(t *testing.T) {
+	cfg := Defaults()
+	cfg.MaxTopics = 1
+	apply := func(s *Set, kind event.Kind, chat, topic string) {
+		s.Apply(1, &event.Event{Kind: kind, ID: fmt.Sprint(kind, chat), Source: "s", Bot: "b", Channel: "web", Chat: chat, Topic: topic}, nil)
+	}
+	early := New(cfg)
+	apply(early, event.HandoverRequested, "counted", "parcel")
+	apply(early, event.HandoverRequested, "without topic", "")
+
+	late := New(cfg)
+	old := slices.DeleteFunc(encodeSections(early.Sections()), func(s RawSection) bool { return s.Name == "topics"+optionalSuffix })
+	require.NoError(t, late.Restore(old))
+	for _, s := range []*Set{early, late} {
+		apply(s, event.ChatEnded, "counted", "invoice")
+		apply(s, event.ChatEnded, "without topic", "invoice")
+	}
+
+	require.EqualValues(t, 1, sampleReader{early}.Sum(TopicHandovers, Topic.Name, metric.Other))
+	require.EqualValues(t, 1, sampleReader{late}.Sum(TopicHandovers, Topic.Name, "invoice"))
+	require.EqualValues(t, 1, sampleReader{late}.Sum(TopicHandovers), "a handover from before the upgrade must not count")
+	required := func(s *Set) []RawSection {
+		return slices.DeleteFunc(encodeSections(s.Sections()), func(s RawSection) bool { return IsOptionalSection(s.Name) })
+	}
+	require.Equal(t, required(early), required(late))
 }

@@ -191,6 +191,7 @@ func (t *State) recordUserActivity(f *Fact, c *chat, w identity) {
 
 // update applies the event to its open chat.
 func (t *State) update(f *Fact, i uint32, c *chat, key uint64) {
+	hadHandoverTopic := c.hasHandoverTopic()
 	if f.Topic != "" {
 		t.chats.topics.assign(&c.topic, f.Topic)
 	}
@@ -226,5 +227,8 @@ func (t *State) update(f *Fact, i uint32, c *chat, key uint64) {
 		t.applyHandoverRequest(f, i, c)
 	case event.HandoverAccepted:
 		t.accept(f, i, c)
+	}
+	if !hadHandoverTopic && c.hasHandoverTopic() {
+		f.HandoverTopic = t.chats.topics.text(c.topic)
 	}
 }

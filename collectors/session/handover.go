@@ -26,6 +26,9 @@ func (c *chat) cause(reported event.Cause) event.Cause {
 	return event.CauseDirect
 }
 
+// hasHandoverTopic reports whether the chat has both a handover request and a topic. A chat never loses either.
+func (c *chat) hasHandoverTopic() bool { return c.has(flagRequested) && c.topic != 0 }
+
 // applyHandoverRequest records a request for a human agent. If it asks for a takeover of the chat,
 // rather than a ticket, the user starts waiting. There is no wait if a human agent is already
 // present, or if the agent's acceptance arrived before the request.

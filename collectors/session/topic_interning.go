@@ -13,7 +13,7 @@ type topic uint16
 
 // topics stores each distinct topic string of the open chats once, with a reference count. Storing
 // a topic here does not use up the topic label's cardinality limit. That only happens when a chat
-// closes and is counted.
+// or its handover is counted.
 type topics struct {
 	index map[string]topic
 	list  []topicText // topic t is at index t-1

@@ -41,6 +41,7 @@ type chat struct {
 	segment        string              // first reported segment, or empty
 
 	asked            bool // whether a handover to a human agent was requested, as a live takeover or as a ticket
+	askedWithTopic   bool // the request has been counted under a topic
 	askedForTakeover bool
 	askedUnknown     bool // a user who is not yet identified asked for a human agent
 	operatorTookPart bool // a human agent took part

@@ -56,19 +56,25 @@ func (l limits) limited(scope, value string, limit int) (label string, overflowe
 // Decision: Ties are broken alphabetically. If the limit was lowered, as many values as necessary
 // give up their slots.
 func (f *model) limitPerPair(metric string, p pair, label, value string, limit int) string {
-	if f.lastUse[p.scope(label)] == nil {
-		f.lastUse[p.scope(label)] = map[string]time.Time{}
+	prefix := "bot_" + label + "_" // of the metrics that share the limit
+	if label == "topic" {
+		prefix = metric
 	}
-	used := f.lastUse[p.scope(label)]
+	if f.lastUse[p.scope(prefix)] == nil {
+		f.lastUse[p.scope(prefix)] = map[string]time.Time{}
+	}
+	used := f.lastUse[p.scope(prefix)]
 	value = cleanLabel(value)
 	for _, known := used[value]; !known && len(used) >= limit; {
 		oldest := slices.MinFunc(slices.Sorted(maps.Keys(used)), func(a, b string) int { return used[a].Compare(used[b]) })
 		if !f.hasPassed(used[oldest], 30*day) {
-			f.overflow(metric, label)
+			if metric != topicHandovers {
+				f.overflow(metric, label)
+			}
 			return other
 		}
 		delete(used, oldest)
-		f.series.remove(p.labels(labels{label: oldest}))
+		f.series.remove(prefix, p.labels(labels{label: oldest}))
 	}
 	used[value] = f.clock
 	return value

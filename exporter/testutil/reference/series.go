@@ -17,15 +17,15 @@ type series map[string]float64
 
 func (s series) add(name string, l labels, n float64) { s[key(name, l)] += n }
 
-// remove removes all series that have the given labels.
-func (s series) remove(l labels) {
+// remove removes all series that have the given labels, and whose names have the prefix.
+func (s series) remove(prefix string, l labels) {
 	maps.DeleteFunc(s, func(id string, _ float64) bool {
 		for name, value := range l {
 			if text := name + `="` + escaper.Replace(value) + `"`; !strings.Contains(id, "{"+text) && !strings.Contains(id, ","+text) {
 				return false
 			}
 		}
-		return true
+		return strings.HasPrefix(id, prefix)
 	})
 }
 
