@@ -142,7 +142,8 @@ func (b *board) alertList() *panel {
 	}
 	toDashboard := linkToLast(length, alertLinkTitle, alertLinkPath, alertVariables...)
 	notApplicable := mapped(valueMapping("", "–"))
-	p := b.table("Firing alerts", "Firing alerts for the selected bots and channels and for the exporter, most severe first.\n\n"+
+	p := b.table("Firing alerts", "Firing alerts for the selected bots and channels and for the exporter, most severe first, and then "+
+		"newest first. Alerts that Grafana evaluates are not listed.\n\n"+
 		"Click an alert name to see its chart, or \"Runbook\" for steps to fix the problem.").
 		labelColumn("Alert", alertName, minWidth(230), linked(toDashboard)).
 		labelColumn("Bot", metric.Bot, minWidth(80)).
@@ -168,8 +169,8 @@ func (b *board) alertList() *panel {
 
 	o := options[table.Options](p)
 	o.ShowHeader = false // leaves room for another alert
-	o.SortBy = []common.TableSortByFieldState{{DisplayName: "Severity", Desc: new(false)}, {DisplayName: "Since", Desc: new(false)}}
-	return p.noValue("No alerts are firing").atPresent()
+	o.SortBy = []common.TableSortByFieldState{{DisplayName: "Severity", Desc: new(false)}, {DisplayName: "Since", Desc: new(true)}}
+	return p.noValue("No Prometheus alerts are firing").atPresent()
 }
 
 // withBotAndChannel makes the links of an alert without a bot or a channel select all of them.
@@ -216,7 +217,7 @@ func (b *board) alertHistory() *panel {
 		column("Duration", promql.Number(300).Mul(inWeek("count_over_time", fired)), unit(unitSeconds), decimals(1), cellWidth(110)).
 		column("from", edge("min_over_time", -time.Duration(rules.IncidentRange)), digits...).
 		column("to", edge("max_over_time", time.Hour), digits...).
-		sortBy("Duration").noValue("No alerts fired in these 7 days")
+		sortBy("Duration").noValue("No Prometheus alerts fired in these 7 days")
 }
 
 // PanelsOf maps the key of each alert to the panel that its notifications link to. It prefers a panel

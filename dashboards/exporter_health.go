@@ -265,8 +265,10 @@ func (b *board) healthSpans() {
 			"and memory, but the KPIs stay correct."+allReceivers).
 			series("{{job}}", lastInStep(b.ofReceivers(self.SpanReaderActive).Each().Sum(promql.Job))).set(unit(unitCount)).noValue(notUsed),
 		b.bars("Evicted traces", "Number of traces that were affected by a receiver's memory limits. Evicting traces without turns is "+
-			"usually harmless. A \"finished\" trace can no longer get a user rating. A \"recent\" trace can no longer get late spans. "+
-			"An \"open\" trace was counted before its parent span arrived."+allReceivers).
+			"usually harmless."+allReceivers+" The state says what an eviction can cost:\n\n"+
+			"- **Finished**: a user rating that arrives later cannot be matched with the trace.\n"+
+			"- **Recent**: spans that arrive late cannot be matched with the trace.\n"+
+			"- **Open**: the trace was counted before its parent span arrived.").
 			series("{{state}}", b.received(self.EvictedTraces, promql.Interval, self.EvictedTraces.Labels...)).noValue(notUsed),
 	)
 }
