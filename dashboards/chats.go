@@ -35,8 +35,11 @@ func chatsModule() module {
 	}
 }
 
+// containmentTrend takes its peaks from the abandoned chats, because the escalated chats of a busy bot would peak every night.
 func (b *board) containmentTrend() *panel {
-	return b.rateTrend(collectors.Containment).noValue(noClosedChats)
+	notAbandoned := promql.Number(1).Sub(b.ratePeaks(collectors.AbandonedChats))
+	return b.rateTrendOver(collectors.Containment, wholeDays).withShortWindow(latestPoint, collectors.Containment, second).
+		withPeaks("not abandoned, "+peakLine, "the percentage of chats that were not abandoned", notAbandoned).noValue(noClosedChats)
 }
 
 // repeatContactRate shows the share of contained chats (those that the bot handled without a human)

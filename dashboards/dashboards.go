@@ -24,8 +24,9 @@ type module struct {
 	uid, title, description string // identify and describe the module's dashboard
 
 	fill func(*board) // adds the panels; nil if the module has no dashboard of its own
-	// breakdown is the title of the links to this dashboard, if it shows which part of a bot has a problem.
-	breakdown string
+	// breakdown holds the titles of the links to this dashboard, if it shows which part of a bot has a problem.
+	// It is keyed by the UID of the dashboard that has the link.
+	breakdown map[string]string
 	// headlines builds the module's panels for the overview.
 	headlines func(*board) headlines
 	// sharedPanels builds panels for other dashboards. It is keyed by dashboard UID.

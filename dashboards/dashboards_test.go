@@ -183,7 +183,7 @@ func TestDashboardsOpenWithFewQueries(t *testing.T) {
 				queries += len((&Panel{Panel: *p.Panel}).Queries())
 			}
 		}
-		assert.LessOrEqual(t, queries, 45, d.UID)
+		assert.LessOrEqual(t, queries, 50, d.UID)
 	}
 }
 

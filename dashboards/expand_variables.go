@@ -87,7 +87,9 @@ func (v View) Fill(expr string) string {
 		ends = []string{promql.Start, fmt.Sprint(v.End.Add(-v.Range).Unix()), promql.End, fmt.Sprint(v.End.Unix())}
 	}
 	expr = strings.NewReplacer(append(ends,
-		string(userWindow), "7d", string(compareOffset), seconds(compare), string(promql.Range), seconds(v.Range),
+		promql.RangeSeconds, fmt.Sprint(int64(v.Range/time.Second)), string(promql.Range), seconds(v.Range),
+		string(userWindow), "7d", string(compareOffset), seconds(compare),
+		string(wholeDays), seconds(autoDays.in(v.Range)), string(peakWindow), seconds(autoPeak.in(v.Range)),
 		string(promql.Interval), seconds(v.Step), string(smoothing), seconds(trailing), string(outageWindow), seconds(autoOutage.in(v.Range)),
 	)...).Replace(expr)
 	return labelVariable.ReplaceAllString(expr, ".*")

@@ -154,6 +154,16 @@ func (p *panel) topSeries(d *metric.Def, l metric.Label) *panel {
 		override("byName", metric.Other, displayName(allOthers))
 }
 
+// withRankedLegend shows the legend as a table with Grafana's calculations, such as "max". The table is sorted by the
+// column with the given heading, largest first.
+func (p *panel) withRankedLegend(heading string, calculations ...string) *panel {
+	options[timeseries.Options](p).Legend = common.VizLegendOptions{
+		ShowLegend: true, DisplayMode: common.LegendDisplayModeTable, Placement: common.LegendPlacementRight,
+		Calcs: calculations, SortBy: &heading, SortDesc: new(true),
+	}
+	return p
+}
+
 // legendOf returns a legend that lists the values of the labels.
 func legendOf(labels ...metric.Label) string {
 	names := make([]string, len(labels))

@@ -61,6 +61,7 @@ func linesInView(t *testing.T, p *Panel, h promtest.History, v View, bots string
 // A chart with a fixed window would skip most of a long time range.
 func TestChartsReadEveryStepInFull(t *testing.T) {
 	window := regexp.MustCompile(`\[([^\]:]+)[^\]]*\]( @)?`)
+	trailing := regexp.MustCompile(`\[\$(smoothing|days|peak|outage)`)
 	charts := 0
 	for _, d := range allDashboards(t) {
 		for _, p := range d.Panels {
@@ -69,8 +70,8 @@ func TestChartsReadEveryStepInFull(t *testing.T) {
 					continue
 				}
 				charts++
-				if strings.Contains(q.Expr, string(smoothing)) || strings.Contains(q.Expr, string(outageWindow)) {
-					assertWindowsOverlap(t, &p, q.Expr)
+				if trailing.MatchString(q.Expr) {
+					assertWindowsCoverSteps(t, &p, q.Expr)
 					continue
 				}
 				assert.Contains(t, q.Expr, "["+string(promql.Interval), "%s: %s", d.UID, *p.Title)
@@ -84,8 +85,8 @@ func TestChartsReadEveryStepInFull(t *testing.T) {
 	require.Greater(t, charts, 50)
 }
 
-// assertWindowsOverlap checks that all windows of a trend's query are longer than its step.
-func assertWindowsOverlap(t *testing.T, p *Panel, expr string) {
+// assertWindowsCoverSteps checks that all windows of a trend's query are at least as long as its step.
+func assertWindowsCoverSteps(t *testing.T, p *Panel, expr string) {
 	t.Helper()
 	for _, length := range []time.Duration{time.Hour, day, 5 * day, 7 * day, 30 * day, 90 * day, 365 * day} {
 		v, err := p.View(length, time.Time{})
@@ -93,7 +94,7 @@ func assertWindowsOverlap(t *testing.T, p *Panel, expr string) {
 		for _, m := range regexp.MustCompile(`\[(\w+)`).FindAllStringSubmatch(v.Fill(expr), -1) {
 			window, err := time.ParseDuration(m[1])
 			require.NoError(t, err)
-			assert.Greater(t, window, v.Step, "%s in a range of %s", *p.Title, length)
+			assert.GreaterOrEqual(t, window, v.Step, "%s in a range of %s", *p.Title, length)
 		}
 	}
 }
@@ -166,6 +167,7 @@ func TestAxesOfSharesHaveASoftMaximum(t *testing.T) {
 			if c, ok := p.FieldConfig.Defaults.Custom.(*timeseries.FieldConfig); ok && *p.FieldConfig.Defaults.Unit == unitShare {
 				require.NotNil(t, c.AxisSoftMax, *p.Title)
 				assert.LessOrEqual(t, *c.AxisSoftMax, 1.0, *p.Title)
+				assert.Equal(t, new(1.0), p.FieldConfig.Defaults.Max, "%s: the axis must not exceed 100%%", *p.Title)
 			}
 		}
 	}

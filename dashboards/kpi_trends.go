@@ -2,7 +2,9 @@ package dashboards
 
 import (
 	"fmt"
+	"math"
 	"slices"
+	"time"
 
 	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
@@ -22,8 +24,23 @@ const (
 	minTrendSample = 5
 )
 
+// minSampleOf returns the smallest denominator for which a trend draws a KPI. It is larger for events of which a single
+// chat can have several, and for ratings, of which a single bad one would move the average of five below its threshold.
+func minSampleOf(k collectors.KPI) int {
+	switch sampleNoun(k) {
+	case "messages", "checks":
+		return 4 * minTrendSample
+	case "ratings":
+		return 2 * minTrendSample
+	}
+	return minTrendSample
+}
+
 // Names of the series in a trend.
 const latestPoint, usualLine = "last $smoothing", "usual"
+
+// lastOf returns the name of the dot that ends a line over the given window.
+func lastOf(w promql.Window) string { return "last " + string(w) }
 
 // Sentences for the descriptions of trends.
 const (
@@ -31,6 +48,16 @@ const (
 	usualNote    = "\n\nThe dashed green line is the usual value at that time, once the exporter has learned it. " +
 		"Vertical purple lines mark releases."
 )
+
+// shortRange is the longest time range in which a trend over whole days also has a line for the window under "Smoothing".
+const shortRange = 12 * time.Hour
+
+// windowNotes explains each window that a trend's line can have.
+var windowNotes = map[promql.Window]string{
+	smoothing: trailingNote,
+	wholeDays: "\n\nThe thick line covers the $days before each point. Escalated chats can close hours later than others, so a " +
+		"shorter window looks worse every night. In time ranges of up to 12 hours, a thin line covers $smoothing (see \"Smoothing\").",
+}
 
 func minSampleNote(size int, k collectors.KPI) string {
 	return fmt.Sprintf(" The line needs %v %s in that time.", size, sampleNoun(k))
@@ -42,21 +69,20 @@ func (b *board) trend(title, description string) *panel {
 		DrawStyle(common.GraphDrawStyleLine).LineInterpolation(common.LineInterpolationStepAfter).LineWidth(2))
 }
 
-// trailingWindow returns the window of a trend's lines. It is a subquery, because overlapping windows
-// would otherwise read every sample many times.
-func (b *board) trailingWindow() promql.Window { return smoothing + ":" + b.trendResolution }
+// sampled returns a trend's window as a subquery, because overlapping windows would otherwise read every sample many times.
+func (b *board) sampled(w promql.Window) promql.Window { return w + ":" + b.trendResolution }
 
-// trailing evaluates a KPI over the trailing window. The parameter "ago" is an optional offset into the past.
-func (b *board) trailing(k collectors.KPI, ago promql.Window, by ...metric.Label) promql.Expr {
+// trailing evaluates a KPI over a trailing window. The parameter "ago" is an optional offset into the past.
+func (b *board) trailing(k collectors.KPI, w, ago promql.Window, by ...metric.Label) promql.Expr {
 	s := b.scope
-	s.MinCount = minTrendSample
-	return s.KPI(k, b.trailingWindow(), ago, by...)
+	s.MinCount = float64(minSampleOf(k))
+	return s.KPI(k, b.sampled(w), ago, by...)
 }
 
-// usual returns the value that a baseline expected in the trailing window.
+// usual returns the value that a baseline expected in the window under "Smoothing".
 func (b *board) usual(baseline *collectors.Baseline, by ...metric.Label) promql.Expr {
 	sum := func(d *metric.Def) promql.Expr {
-		return b.of(d).Is(collectors.BaselineKPI, baseline.Name).In(b.trailingWindow(), by...)
+		return b.of(d).Is(collectors.BaselineKPI, baseline.Name).In(b.sampled(smoothing), by...)
 	}
 	return sum(collectors.BaselineExpected).Per(sum(collectors.BaselineObservations))
 }
@@ -74,50 +100,79 @@ func (p *panel) latest(name string, e promql.Expr, fields ...field) *panel {
 	return p.instant(name, e, slices.Concat([]field{color(plain)}, fields, dot)...)
 }
 
-// faint draws the comparison period behind a trend.
-func faint() []field { return []field{color(neutral), custom("lineWidth", 0.5)} }
+// withShortWindow adds a thin line over the window under "Smoothing" to a trend over whole days. It appears only in
+// a short time range, such as an alert's, where a line over whole days would hide what has just changed.
+func (p *panel) withShortWindow(name string, k collectors.KPI, c string) *panel {
+	return p.series(name, p.board.trailing(k, smoothing, "").InRangesUpTo(shortRange), color(c), custom("lineWidth", 1))
+}
 
-// kpiTrend charts a ratio or an average, and its values in the comparison period.
-func (b *board) kpiTrend(title, description, legend string, k collectors.KPI) *panel {
-	p := b.trend(title, description+trailingNote+minSampleNote(minTrendSample, k)+comparisonLineNote)
+// faint draws the comparison period behind a trend. If its line ends early, the legend must not show the panel's text for missing data.
+func faint() []field {
+	return []field{color(neutral), custom("lineWidth", 0.5), setting("noValue", "–", nil)}
+}
+
+// kpiTrend charts a ratio or an average over a trailing window, and its values in the comparison period.
+func (b *board) kpiTrend(title, description, legend string, k collectors.KPI, w promql.Window) *panel {
+	p := b.trend(title, description+windowNotes[w]+minSampleNote(minSampleOf(k), k)+comparisonLineNote)
 	if b.UID != overviewUID {
 		options[timeseries.Options](p).Legend.Calcs = []string{"last"} // the values that a notification quotes
 	}
-	return p.series(legend, b.trailing(k, ""), color(primary), custom("fillOpacity", 10)).
-		latest(latestPoint, b.scope.KPI(k, smoothing, "")).
-		series(comparedWith, b.trailing(k, compareOffset), faint()...)
+	// The dot stands for the line in the legend, because the line's last value is up to a step older.
+	return p.series(legend, b.trailing(k, w, ""), color(primary), custom("fillOpacity", 10), notInLegend()).
+		latest(lastOf(w), b.scope.KPI(k, w, ""), color(primary)).
+		series(comparedWith, b.trailing(k, w, compareOffset), faint()...)
 }
 
-// rateTrend charts a ratio with its threshold.
+// rateTrend charts a ratio with its threshold and its peaks.
 func (b *board) rateTrend(k collectors.KPI) *panel {
-	p := b.kpiTrend(k.Name+" over time", k.Description, "rate", k).set(unit(unitShare)).withThresholds(k)
+	return b.rateTrendOver(k, smoothing).withPeaks(peakLine, "the rate", b.ratePeaks(k))
+}
+
+// rateTrendOver charts a ratio over a trailing window, with its threshold.
+func (b *board) rateTrendOver(k collectors.KPI, w promql.Window) *panel {
+	p := b.kpiTrend(k.Name+" over time", k.Description, "rate", k, w).set(unit(unitShare)).withThresholds(k)
 	if k.Optional {
 		*p.Description += optionalNote
 	}
 	if l, ok := b.limitOf(k); ok && k.LowIsBad {
 		// Such a rate is normally high, so an axis from 0 would flatten its changes.
-		p.set(anyMinimum()).chart(func(c *timeseries.FieldConfig) { c.AxisSoftMin = new(0.9 * l.Critical) })
+		p.set(anyMinimum()).chart(func(c *timeseries.FieldConfig) {
+			c.AxisSoftMin = new(0.9 * l.Critical)
+			c.AxisSoftMax = new(min(1, 1.1*l.Warning)) // keeps the threshold visible if the rate is 0
+		})
 	}
 	return p
 }
 
 // quantileTrend charts the percentile that an alert watches of the durations that k averages, with
-// their median, the comparison period and the threshold.
+// their median, the comparison period, the threshold and the peaks.
 func (b *board) quantileTrend(title, what string, k collectors.KPI) *panel {
 	alert := b.alertLimits[k.Name]
 	histogram := k.Numerator.Series[0]
 	histogram.Read = collectors.ReadValue
 	times := b.scope.Series(histogram)
 	name := percentileName(alert.Quantile)
+	// In a smaller sample, the longest duration alone would decide the percentile.
+	minSample := max(minTrendSample, int(math.Round(1/(1-alert.Quantile)))+1)
 
-	p := b.trend(title, "Median and "+name+" of "+what+". The alert watches the "+name+"."+trailingNote+estimateNote+comparisonLineNote)
+	p := b.trend(title, "Median and "+name+" of "+what+". The alert watches the "+name+"."+trailingNote+minSampleNote(minSample, k)+
+		estimateNote+comparisonLineNote)
 	scale := p.durationAxis(alert.At)
-	line := func(q float64, s promql.Selector) promql.Expr {
-		return scale.apply(chartQuantile(q, s, b.trailingWindow()))
+	line := func(q float64, s promql.Selector, w promql.Window, minSample float64) promql.Expr {
+		return quantile(q, s, b.sampled(w)).And(s.Count().In(b.sampled(w)).Where(">=", minSample))
 	}
-	return p.series(name, line(alert.Quantile, times), color(primary)).
-		latest(latestPoint, scale.apply(chartQuantile(alert.Quantile, times, smoothing))).
-		series("median", line(0.5, times), color(second)).
-		series(name+", "+comparedWith, line(alert.Quantile, times.Ago(compareOffset)), faint()...).
+	smoothed := func(q float64, s promql.Selector) promql.Expr {
+		return scale.apply(line(q, s, smoothing, float64(minSample)))
+	}
+	p.series(name, smoothed(alert.Quantile, times), color(primary)).
+		latest(latestPoint, scale.apply(chartQuantile(alert.Quantile, times, smoothing)), color(primary), notInLegend()).
+		series("median", smoothed(0.5, times), color(second)).
+		series(name+", "+comparedWith, smoothed(alert.Quantile, times.Ago(compareOffset)), faint()...).
 		withScaledThresholds(k, scale)
+	if l, ok := b.limitOf(k); ok {
+		*p.Description += "\n\nOrange points show the " + name + " over only " + string(peakWindow) + ", where that exceeds the threshold."
+		peaks := line(alert.Quantile, times, peakWindow, max(l.minCount, float64(minSample))).Where(">", l.Critical)
+		p.series(peakLine, scale.apply(peaks), peakStyle()...)
+	}
+	return p
 }

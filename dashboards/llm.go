@@ -15,7 +15,7 @@ var providerModel = []metric.Label{collectors.Provider, collectors.Model}
 
 func llmModule() module {
 	return module{
-		uid: "bot-llm", title: "LLM and tool calls", fill: llmBoard, breakdown: "By tool and model",
+		uid: "bot-llm", title: "LLM and tool calls", fill: llmBoard, breakdown: fromAllKPIs("By tool and model"),
 		description: "Shows the error rate and latency of your bots' LLM calls and tool calls. Also shows the token usage and cost of " +
 			"the LLM calls.",
 		headlines: func(b *board) headlines {
@@ -54,7 +54,9 @@ func llmBoard(b *board) {
 	shared := sharedPanelsFor(b)
 	errorRate := b.errorRateChart("Error rate by bot and model", "Percentage of LLM calls that failed, for each bot, provider and model.",
 		collectors.LLMErrorBaseline, providerModel...).noValue("No failed LLM calls")
-	b.alertCharts(slices.Concat([]*panel{errorRate}, ofType(shared, "timeseries"), []*panel{b.monthCostChart(), b.costChart()})...)
+	charts := ofType(shared, "timeseries")
+	top := min(1, len(charts)) // a second shared chart goes below the first
+	b.alertCharts(slices.Concat([]*panel{errorRate}, charts[:top], []*panel{b.monthCostChart(), b.costChart()}, charts[top:])...)
 	b.line(tileHeight,
 		b.kpi(collectors.FailedLLMCalls).noValue(noModelCall),
 		b.stat("LLM latency", "The 95th percentile (p95) of LLM call latency.\n\n"+
@@ -81,6 +83,9 @@ func llmBoard(b *board) {
 			series(legendOf(providerModel...), chartQuantile(0.95, b.of(collectors.LLMDuration), promql.Interval, providerModel...)).
 			set(unit(unitSeconds)).chart(withoutFill).noValue(noModelCall),
 	)
+	if tables := ofType(shared, "table"); len(tables) > 0 {
+		b.line(8, tables...)
+	}
 	b.line(8,
 		b.table("Models", "Number of LLM calls, error rate and latency for each provider and model. Time to first token is measured "+
 			"only for streamed responses.").
@@ -107,9 +112,6 @@ func llmBoard(b *board) {
 				costColumn()...).
 			column("Unpriced", b.total(collectors.UnpricedCalls, botChannel...)).sortBy("Cost").noValue(noCost),
 	)
-	if tables := ofType(shared, "table"); len(tables) > 0 {
-		b.line(8, tables...)
-	}
 }
 
 // costColumn returns the settings for a table column of costs. A column's mappings replace the

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/grafana/grafana-foundation-sdk/go/common"
-	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -36,19 +35,15 @@ func (b *board) errorRateChart(title, description string, baseline *collectors.B
 	rate := func(w promql.Window) promql.Expr { return failed(w).Div(all(w).Where(">=", minTrendCalls)) }
 	outageNote := fmt.Sprintf(" Shaded areas show the rate over only %s, where that exceeds %v%%.", outageWindow, 100*outageRate)
 
-	p := b.trend(title, description+trailingNote+minSampleNote(minTrendCalls, k)+outageNote+usualNote).set(unit(unitShare)).
+	// The usual line comes first, so that it takes up the green in Grafana's palette. The legend names the worst
+	// line first, even if its outage has ended.
+	return b.trend(title, description+trailingNote+minSampleNote(minTrendCalls, k)+outageNote+usualNote).set(unit(unitShare)).
+		series(usualLine+", "+legendOf(subject...), b.usual(baseline, subject...), color(positive), dashes(), notInLegend()).
 		series(legendOf(by...), rate(smoothing)).
 		latest(latestPoint+", "+legendOf(by...), failed(smoothing).Per(all(smoothing)), notInLegend()).
-		series(usualLine+", "+legendOf(subject...), b.usual(baseline, subject...), color(positive), dashes(), notInLegend()).
-		series(legendOf(by...)+outageSuffix, rate(outageWindow).Where(">", outageRate), custom("fillOpacity", 25), custom("lineWidth", 1),
-			custom("showPoints", common.VisibilityModeAlways), custom("pointSize", 4)).
-		withThresholds(k)
-	// The legend names the worst line first, even if its outage has ended.
-	options[timeseries.Options](p).Legend = common.VizLegendOptions{
-		ShowLegend: true, DisplayMode: common.LegendDisplayModeTable, Placement: common.LegendPlacementRight,
-		Calcs: []string{"max"}, SortBy: new("Max"), SortDesc: new(true),
-	}
-	return p
+		series(legendOf(by...)+outageSuffix, rate(outageWindow).Where(">", outageRate), color(negative), custom("fillOpacity", 25),
+			custom("lineWidth", 1), custom("showPoints", common.VisibilityModeAlways), custom("pointSize", 4)).
+		withThresholds(k).withRankedLegend("Max", "max")
 }
 
 // errorsChart charts the failed LLM calls by error type.

@@ -3,6 +3,7 @@ package dashboards
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -82,7 +83,7 @@ func TestWeekOfLLMErrorsShowsAnOutageOfAnHour(t *testing.T) {
 		h.Load(t, time.Minute, fmt.Sprintf(`bot_llm_calls_total{bot="shop",provider="p",model="m"} 0+1x%d %dx59 %[2]d+1x%d`, start-1, start, rest))
 		h.Load(t, time.Minute, fmt.Sprintf(`bot_llm_calls_total{bot="shop",provider="p",model="m",error="503"} 0x%d 0+1x59 60x%d`, start-1, rest))
 		lines := chartLines(t, chart, h, 7*day, llmHistoryEnd, ".*")
-		require.Greater(t, slices.Max(lines["shop p m"]), 0.15, "the outage begins in minute %d", start)
+		require.InDelta(t, 1.0/24, slices.Max(lines["shop p m"]), 0.001, "the outage begins in minute %d", start)
 		require.Greater(t, slices.Max(lines["shop p m"+outageSuffix]), 0.3, "the outage begins in minute %d", start)
 	}
 }
@@ -103,6 +104,15 @@ func TestDayOfErrorsShowsABriefOutage(t *testing.T) {
 			require.Empty(t, outage(time.Unix(int64(60*start), 0)), "%s before minute %d", c.title, start)
 		}
 	}
+}
+
+func TestToolErrorsAreNamedOnTheFirstScreen(t *testing.T) {
+	const calls, outage = "bot_tool_calls_total", time.Hour
+	data := promtest.History{llmSeries(calls, 10, 1, outage, "tool", "cards"), llmSeries(calls, 0, 9, outage, "tool", "cards", "error", "http_503")}
+	chart := findPanel(t, allDashboards(t), "bot-llm", "Tool errors over time")
+	require.LessOrEqual(t, int(chart.GridPos.Y+chart.GridPos.H), firstScreenLines)
+	lines := chartLines(t, chart, data, 3*time.Hour, llmHistoryEnd, ".*")
+	require.Equal(t, []string{"cards http_503"}, slices.Collect(maps.Keys(lines)))
 }
 
 func TestLLMErrorsOfAQuietBotAreShownAsADot(t *testing.T) {

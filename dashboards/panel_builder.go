@@ -320,7 +320,8 @@ func (p *panel) finishAxis() {
 		reach(20) // keeps the ticks whole, because Grafana 10 labels a tick such as 2.5 with the text for missing values
 		return
 	case unitShare:
-		reach(0.05) // if all values are 0, Grafana's axis would end at 10000%
+		reach(0.05)       // if all values are 0, Grafana's axis would end at 10000%
+		p.set(axisMax(1)) // with a soft maximum, this only limits the axis, which would end at 200% if all values are 100%
 	}
 	p.set(anyDecimals()) // otherwise an axis could read 0%, 1%, 1%, 2%
 }

@@ -49,6 +49,10 @@ func TestQueriesAreShort(t *testing.T) {
 			require.LessOrEqual(t, len(q.Expr), 450, where)
 			return
 		}
+		if strings.HasSuffix(*q.LegendFormat, peakLine) { // these queries compare two ratios
+			require.LessOrEqual(t, len(q.Expr), 2*400, where)
+			return
+		}
 		value, _, _ := strings.Cut(q.Expr, "\nand on () last_over_time(") // the check for a complete earlier period is on its own line
 		require.LessOrEqual(t, len(value), 400, where)
 	})
@@ -65,7 +69,7 @@ func TestMissingDataIsNotShownAsValues(t *testing.T) {
 	volumes := 0
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		if !*q.Instant && strings.Contains(q.Expr, "histogram_quantile(") {
-			require.Contains(t, q.Expr, ") >= 0", "%s: lines must not span NaN values", where)
+			require.Regexp(t, `\) >= \d`, q.Expr, "%s: lines must not span NaN values", where)
 		}
 		if strings.Contains(q.Expr, "@ ${__from:date:seconds} offset $offset") {
 			require.Regexp(t, "compare|offset:text|change", *q.LegendFormat)

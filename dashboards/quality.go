@@ -41,9 +41,10 @@ func qualityBoard(b *board) {
 	b.line(chartHeight,
 		b.rateTrend(collectors.BlockedChecks).noValue(noCheck),
 		b.trend("Average evaluation score", collectors.ScoreByEvaluator.Description+trailingNote+comparisonLineNote).
-			series(evaluator, b.trailing(collectors.AverageEvaluationScore, "", collectors.Evaluator)).
+			series(evaluator, b.trailing(collectors.AverageEvaluationScore, smoothing, "", collectors.Evaluator)).
 			latest(latestPoint+", "+evaluator, b.scope.KPI(collectors.AverageEvaluationScore, smoothing, "", collectors.Evaluator), notInLegend()).
-			series(evaluator+", "+comparedWith, b.trailing(collectors.AverageEvaluationScore, compareOffset, collectors.Evaluator), faint()...).
+			series(evaluator+", "+comparedWith, b.trailing(collectors.AverageEvaluationScore, smoothing, compareOffset, collectors.Evaluator),
+				faint()...).
 			set(unit(unitPlain), axisMax(1)).watchedBy("BotEvaluationScoreDropped").
 			noValue("No scores, or too few to chart"),
 	)

@@ -30,7 +30,7 @@ func satisfactionModule() module {
 // csatTrend charts the first rating of each chat, as the alerts do.
 func (b *board) csatTrend() *panel {
 	const description = "Average of the first customer satisfaction (CSAT) rating of each chat, from 1 to 5."
-	return b.kpiTrend("CSAT score over time", description, "CSAT score", collectors.AverageFirstScore).
+	return b.kpiTrend("CSAT score over time", description, "CSAT score", collectors.AverageFirstScore, smoothing).
 		withUsual(b.usual(collectors.CSATBaseline)).
 		withThresholds(collectors.AverageCSAT).set(unit(unitPlain), anyMinimum(), axisMax(5)).
 		chart(func(c *timeseries.FieldConfig) { c.AxisSoftMin = new(3.0) }).noValue(noVote) // an axis from 1 would flatten a drop

@@ -6,12 +6,13 @@ import (
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
 func segmentsModule() module {
 	return module{
-		uid: "bot-segments", title: "Segments", fill: segmentsBoard, breakdown: "By segment",
+		uid: "bot-segments", title: "Segments", fill: segmentsBoard, breakdown: fromAllKPIs("By segment"),
 		description: "Compares the segments that your bots report, such as customers, plans or regions. A chat is counted when it " +
 			"closes, under the first segment in its events.",
 		headlines: func(*board) headlines { return headlines{explains: collectors.Containment.Name} },
@@ -27,19 +28,26 @@ func segmentsBoard(b *board) {
 	b.line(11, b.segmentTable(chats))
 }
 
-// segmentTrend charts the two rates that the alert on segments watches.
+// segmentTrend charts the two rates that the alert on segments watches. Escalations cover whole days, like the containment rate.
 func (b *board) segmentTrend(chats outcomeCounts) *panel {
-	outcome := legendOf(outcomeLabel)
-	rates := func(w promql.Window, minChats float64) promql.Expr {
-		engaged := b.scope.Count(chats.engaged(), w, "").Where(">=", minChats)
-		return b.scope.Count(chats.lost(), w, "", outcomeLabel).DivIgnoring(outcomeLabel, engaged)
+	p := b.trend("Escalation and abandonment rates", "Percentage of the engaged chats of the selected segments that were escalated or "+
+		"abandoned.\n\n**Abandoned**"+trailingNote+"\n\n**Escalated**"+windowNotes[wholeDays]+usualNote)
+	rate := func(outcome string) collectors.KPI {
+		return collectors.Ratio("", "", chats.with(outcome), chats.engaged())
 	}
-	return b.trend("Escalation and abandonment rates", "Percentage of the engaged chats of the selected segments that were escalated or "+
-		"abandoned."+trailingNote+usualNote).set(unit(unitShare)).
-		series(outcome, rates(b.trailingWindow(), minTrendSample), color(second)).override("byName", "abandoned", color(negative)).
-		latest(latestPoint+", "+outcome, rates(smoothing, 1), notInLegend()).
-		series(usualLine+", "+outcome, b.usual(collectors.SegmentBaseline, outcomeLabel), color(positive), dashes()).
-		watchedBy("BotSegmentUnhealthy").noValue("No segments, or no such chats")
+	add := func(outcome, name string, w promql.Window, c string) {
+		learned := func(d *metric.Def) promql.Expr {
+			return b.of(d).Is(collectors.BaselineKPI, collectors.SegmentBaseline.Name).Is(d.Label(outcomeLabel.Name), outcome).In(b.sampled(w))
+		}
+		usual := learned(collectors.BaselineExpected).Per(learned(collectors.BaselineObservations))
+		p.series(name, b.trailing(rate(outcome), w, ""), color(c)).
+			latest(lastOf(w)+", "+outcome, b.scope.KPI(rate(outcome), w, ""), color(c), notInLegend()).
+			series(usualLine+", "+outcome, usual, color(positive), dashes())
+	}
+	add("abandoned", "abandoned", smoothing, negative)
+	add("escalated", "escalated ("+string(wholeDays)+")", wholeDays, second)
+	return p.withShortWindow("escalated", rate("escalated"), second).
+		set(unit(unitShare)).watchedBy("BotSegmentUnhealthy").noValue("No segments, or no such chats")
 }
 
 // segmentRank is the title of the column by which the segments are sorted.

@@ -77,8 +77,12 @@ type autoWindow struct {
 }
 
 var (
-	// autoSmoothing is three hours in a day, and six hours in a week. That evens out chance at 1,000 chats a day.
-	autoSmoothing = autoWindow{smoothing, 3 * time.Hour, 28}
+	// autoSmoothing is three hours in a day, and a day in a week, where a shorter window would make each quiet night stand out.
+	autoSmoothing = autoWindow{smoothing, 3 * time.Hour, 6}
+	// autoDays is a day, or a week in a range of a year.
+	autoDays = autoWindow{wholeDays, day, maxPoints}
+	// autoPeak is two hours in ranges of up to a week, and about two steps of a trend in longer ranges.
+	autoPeak = autoWindow{peakWindow, 2 * time.Hour, trendPoints / 2}
 	// autoOutage is 30 minutes in a day, and three hours in a week.
 	autoOutage = autoWindow{outageWindow, 20 * time.Minute, maxPoints}
 )
@@ -103,8 +107,10 @@ func (b *board) addWindowVariables() {
 		v.Label = new("Smoothing")
 		b.addVariable(v)
 	}
-	if v := autoOutage.model(); b.uses(v.Name) {
-		v.Hide = new(dashboard.VariableHideHideVariable)
-		b.addVariable(v)
+	for _, w := range []autoWindow{autoDays, autoPeak, autoOutage} {
+		if v := w.model(); b.uses(v.Name) {
+			v.Hide = new(dashboard.VariableHideHideVariable)
+			b.addVariable(v)
+		}
 	}
 }

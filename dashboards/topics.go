@@ -2,14 +2,16 @@ package dashboards
 
 import (
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
 func topicsModule() module {
 	return module{
-		uid: "bot-topics", title: "Topics", fill: topicsBoard, breakdown: "By topic",
-		description: "Shows which topics users chat about, and how those chats end. A chat is counted when it closes. If it had " +
-			"several topics, only the last topic counts.",
+		uid: "bot-topics", title: "Topics", fill: topicsBoard,
+		breakdown: map[string]string{"bot-handover": "By topic", "bot-chats": "Abandonment by topic"},
+		description: "Shows which topics users chat about, which topics cause handovers, and how the chats end. A handover is counted " +
+			"at once. A chat is counted when it closes, under its last topic.",
 		headlines: func(*board) headlines { return headlines{explains: collectors.Containment.Name} },
 	}
 }
@@ -19,12 +21,32 @@ func topicsBoard(b *board) {
 	b.filter(collectors.Topic, "Topic", collectors.TopicChats)
 	chats := outcomeCounts{collectors.ChatsWithTopic.Numerator}
 
-	b.row(rangeRow)
+	b.line(chartHeight, b.topicHandoverTrend())
+	b.row("Closed chats (escalated chats can close hours later than others)")
 	b.line(9, b.topicTable(chats).noValue(none), b.unengagedTopicTable(chats).withWidth(7))
 	b.line(9,
 		b.bars("Topics over time", "Number of closed chats, by topic.").topSeries(collectors.TopicChats, collectors.Topic).noValue(none),
 		b.outcomesChart(chats, "topics").noValue(none),
 	)
+}
+
+// topicHandoverTrend divides the handover rate among the topics. The denominator is all started chats, as in the alert,
+// because the chats of a topic are known only when they close.
+func (b *board) topicHandoverTrend() *panel {
+	topic := collectors.Topic
+	k := collectors.Ratio("", "", collectors.All(collectors.TopicHandovers), collectors.Chats.Numerator)
+	// These queries read every sample, because the series of a new topic begins with its first handover.
+	rate := func(minChats float64) promql.Expr {
+		chats := b.scope.Count(k.Denominator, smoothing, "").Where(">=", minChats)
+		return b.scope.Count(k.Numerator, smoothing, "", topic).DivIgnoring(topic, chats)
+	}
+	p := b.trend("Handover rate by topic", "Chats in which the user asked for a human agent, by their topic at that moment, as a "+
+		"percentage of all chats. The lines add up to the chat handover rate, apart from chats without a topic. Look for a line that "+
+		"rises."+trailingNote+minSampleNote(minTrendSample, k)).set(unit(unitShare)).
+		series(legendOf(topic), rate(minTrendSample)).override("byName", metric.Other, displayName(allOthers)).
+		latest(latestPoint+", "+legendOf(topic), rate(1), notInLegend())
+	return p.withRankedLegend("Last *", "lastNotNull", "mean").
+		noValue("No handovers with a topic. Exporters up to version 0.7.0 did not count them.")
 }
 
 // topicTable lists the topics with engaged chats, ordered by how much they lower the containment rate.

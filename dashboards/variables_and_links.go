@@ -14,11 +14,13 @@ import (
 )
 
 // Dashboard variables that hold durations: the rolling window for unique users, the offset of
-// the comparison period, and the trailing windows of trends and of outages.
+// the comparison period, and the trailing windows of trends (see autoWindow).
 const (
 	userWindow    promql.Window = "$window"
 	compareOffset promql.Window = "$offset"
 	smoothing     promql.Window = "$smoothing"
+	wholeDays     promql.Window = "$days"
+	peakWindow    promql.Window = "$peak"
 	outageWindow  promql.Window = "$outage"
 )
 
@@ -184,16 +186,22 @@ func (p *panel) link(title, uid string) *panel {
 	return p.set(linked(linkTo(title, "/d/"+uid, "${__all_variables}")))
 }
 
+// fromAllKPIs returns a [module.breakdown] with the same title on all dashboards that have such links.
+func fromAllKPIs(title string) map[string]string {
+	return map[string]string{"bot-chats": title, "bot-handover": title, "bot-satisfaction": title}
+}
+
 // linkToBreakdowns links the dashboard and its main chart to the dashboards that show which part of a bot has a
 // problem. The links keep the bot and the time range.
 func (b *board) linkToBreakdowns(chart *panel) *panel {
 	for _, m := range modules() {
-		if m.breakdown == "" {
+		title, ok := m.breakdown[b.UID]
+		if !ok {
 			continue
 		}
-		chart.link(m.breakdown, m.uid)
+		chart.link(title, m.uid)
 		b.Classic.Links = append(b.Classic.Links, dashboard.DashboardLink{
-			Title: m.breakdown, Type: dashboard.DashboardLinkTypeLink, Icon: "dashboard", Tags: []string{}, Url: new("/d/" + m.uid),
+			Title: title, Type: dashboard.DashboardLinkTypeLink, Icon: "dashboard", Tags: []string{}, Url: new("/d/" + m.uid),
 			IncludeVars: true, KeepTime: true,
 		})
 	}

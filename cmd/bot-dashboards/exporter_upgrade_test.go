@@ -257,8 +257,10 @@ func testUpgrade(t *testing.T, program, released string) (repeat bool) {
 				return
 			}
 			known := others.Fill(expr)
-			if strings.Contains(expr, collectors.LLMMonthCost.Name) && len(was.results(t, collectors.LLMMonthCost.Name, now)) == 0 {
-				return // the old release lacks the monthly cost metric, so there is nothing to compare
+			for _, added := range []string{collectors.LLMMonthCost.Name, "bot_topic_handovers_total"} {
+				if strings.Contains(expr, added) && len(was.results(t, added, now)) == 0 {
+					return // the old release lacks the metric, so there is nothing to compare
+				}
 			}
 			// The longer range of the upgraded server ends in a time without events. Its previous period must not be longer too.
 			previous := func(length time.Duration) string {

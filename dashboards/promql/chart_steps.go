@@ -1,6 +1,9 @@
 package promql
 
-import "strings"
+import (
+	"strings"
+	"time"
+)
 
 // Grafana rounds the end of a chart's time range down to a multiple of the step. A window that ended
 // at each point would therefore omit up to one step of the newest data, which is 30 minutes for a
@@ -37,6 +40,12 @@ func (e Expr) LooksAhead() bool { return strings.Contains(e.text, NextStep) }
 func (e Expr) Trailing() Expr {
 	e.text = strings.ReplaceAll(e.text, NextStep, "")
 	return e
+}
+
+// InRangesUpTo returns e if the selected time range is no longer than the limit, and no series otherwise.
+func (e Expr) InRangesUpTo(limit time.Duration) Expr {
+	length := Expr{text: "vector(" + RangeSeconds + ")", prec: precAtom}
+	return e.AndAny(length.Where("<=", limit.Seconds()))
 }
 
 // ChangeInStep returns how much a counter grew in each step of a chart. Unlike [Selector.Increase],

@@ -116,6 +116,8 @@ const (
 
 	Start = "${__from:date:seconds}" // the start of the selected time range
 	End   = "${__to:date:seconds}"   // the end of the selected time range
+
+	RangeSeconds = "$__range_s" // the length of the selected time range, as a number
 )
 
 // For formats a duration with the largest unit that divides it, such as 5m, 1h or 7d. It truncates
