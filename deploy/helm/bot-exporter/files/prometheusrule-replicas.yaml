@@ -1094,6 +1094,8 @@ spec:
           expr: min_over_time(bot_outreach_total[10m]) unless bot_outreach_total offset 10m
         - record: instance:bot_topic_chats_total:new
           expr: min_over_time(bot_topic_chats_total[10m]) unless bot_topic_chats_total offset 10m
+        - record: instance:bot_topic_handovers_total:new
+          expr: min_over_time(bot_topic_handovers_total[10m]) unless bot_topic_handovers_total offset 10m
         - record: instance:bot_segment_chats_total:new
           expr: min_over_time(bot_segment_chats_total[10m]) unless bot_segment_chats_total offset 10m
         - record: instance:bot_segment_csat_votes_total:new
@@ -1130,11 +1132,11 @@ spec:
           expr: min_over_time(bot_user_returns_total[10m]) unless bot_user_returns_total offset 10m
         - record: instance:bot_reviewable_responses_total:new
           expr: min_over_time(bot_reviewable_responses_total[10m]) unless bot_reviewable_responses_total offset 10m
-        - record: instance:bot_feedback_total:new
-          expr: min_over_time(bot_feedback_total[10m]) unless bot_feedback_total offset 10m
     - name: bot-totals.rules.slow.3
       interval: 2m
       rules:
+        - record: instance:bot_feedback_total:new
+          expr: min_over_time(bot_feedback_total[10m]) unless bot_feedback_total offset 10m
         - record: instance:bot_feedback_changes_total:new
           expr: min_over_time(bot_feedback_changes_total[10m]) unless bot_feedback_changes_total offset 10m
         - record: instance:bot_chats_feedback_total:new
@@ -1173,11 +1175,11 @@ spec:
           expr: min_over_time(bot_llm_cache_write_tokens_total[10m]) unless bot_llm_cache_write_tokens_total offset 10m
         - record: instance:bot_llm_reasoning_tokens_total:new
           expr: min_over_time(bot_llm_reasoning_tokens_total[10m]) unless bot_llm_reasoning_tokens_total offset 10m
-        - record: instance:bot_llm_duration_seconds_bucket:new
-          expr: min_over_time(bot_llm_duration_seconds_bucket[10m]) unless bot_llm_duration_seconds_bucket offset 10m
     - name: bot-totals.rules.slow.4
       interval: 2m
       rules:
+        - record: instance:bot_llm_duration_seconds_bucket:new
+          expr: min_over_time(bot_llm_duration_seconds_bucket[10m]) unless bot_llm_duration_seconds_bucket offset 10m
         - record: instance:bot_llm_duration_seconds_sum:new
           expr: min_over_time(bot_llm_duration_seconds_sum[10m]) unless bot_llm_duration_seconds_sum offset 10m
         - record: instance:bot_llm_duration_seconds_count:new
@@ -1222,11 +1224,11 @@ spec:
           expr: min_over_time(bot_events_rejected_total[10m]) unless bot_events_rejected_total offset 10m
         - record: instance:bot_events_duplicate_total:new
           expr: min_over_time(bot_events_duplicate_total[10m]) unless bot_events_duplicate_total offset 10m
-        - record: instance:bot_events_ignored_total:new
-          expr: min_over_time(bot_events_ignored_total[10m]) unless bot_events_ignored_total offset 10m
     - name: bot-totals.rules.slow.5
       interval: 2m
       rules:
+        - record: instance:bot_events_ignored_total:new
+          expr: min_over_time(bot_events_ignored_total[10m]) unless bot_events_ignored_total offset 10m
         - record: instance:bot_events_clamped_total:new
           expr: min_over_time(bot_events_clamped_total[10m]) unless bot_events_clamped_total offset 10m
         - record: instance:bot_events_clock_doubted_total:new
