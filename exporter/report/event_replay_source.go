@@ -2,7 +2,6 @@ package report
 
 import (
 	"context"
-	"errors"
 	"math"
 	"time"
 
@@ -35,7 +34,7 @@ type Events struct {
 }
 
 // ErrNoEvents is the error that Make returns if an Events source is empty.
-var ErrNoEvents = errors.New("cannot create a report, because there are no events")
+var ErrNoEvents = noDataf("cannot create a report, because there are no events")
 
 // seriesPerSegment is the share of limits.series that a replay allows for each segment. A segment needs about ten series,
 // so the segments of one bot and channel cannot use up that limit.

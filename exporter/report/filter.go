@@ -1,7 +1,6 @@
 package report
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -74,7 +73,7 @@ func (f Pair) check(pairs []Pair) error {
 		return nil
 	}
 	if len(pairs) == 0 {
-		return fmt.Errorf("no data for %s or for any other bot; choose another period with --from and --to", f.describe())
+		return noDataf("no data for %s or for any other bot; choose another period with --from and --to", f.describe())
 	}
 	var bots, channels []string
 	for _, p := range pairs {
@@ -90,5 +89,5 @@ func (f Pair) check(pairs []Pair) error {
 		names = bots
 	}
 	slices.Sort(names)
-	return fmt.Errorf("no data for %s; set %s to one of these values: %s", f.describe(), flag, strings.Join(slices.Compact(names), ", "))
+	return noDataf("no data for %s; set %s to one of these values: %s", f.describe(), flag, strings.Join(slices.Compact(names), ", "))
 }

@@ -75,7 +75,10 @@ func (p *Prometheus) sampledSpans(ctx context.Context, s timetext.TimeRange, ste
 func (p *Prometheus) explainNoData(ctx context.Context, end time.Time) error {
 	now := time.Now().In(end.Location())
 	first, err := p.queryInstant(ctx, func() (string, error) { return p.Writer.KPIsExposed(24 * time.Hour) }, now)
-	if err == nil && len(first) > 0 {
+	if err != nil {
+		return err
+	}
+	if len(first) > 0 {
 		// Suggest starting yesterday, because today may be only minutes old.
 		return &NoDataError{Available: timetext.TimeRange{From: now.AddDate(0, 0, -1), To: now},
 			message: fmt.Sprintf("Prometheus has recent bot metrics, but none for the period ending %s; try --from=%s",
@@ -86,7 +89,7 @@ func (p *Prometheus) explainNoData(ctx context.Context, end time.Time) error {
 		return err
 	}
 	if len(jobs) == 0 {
-		return fmt.Errorf("Prometheus has no data for the period ending %s, probably because of its retention limit or "+
+		return noDataf("Prometheus has no data for the period ending %s, probably because of its retention limit or "+
 			"because it was set up later; choose another period with --from and --to, add historical data with "+
 			"\"bot-exporter backfill\", or omit --prometheus.url to use the events instead", end.Format(time.DateTime))
 	}
@@ -94,7 +97,7 @@ func (p *Prometheus) explainNoData(ctx context.Context, end time.Time) error {
 	for i, j := range jobs {
 		names[i] = string(j)
 	}
-	return fmt.Errorf("Prometheus has no bot metrics for the period ending %s, but it has data for the jobs %s; check that "+
+	return noDataf("Prometheus has no bot metrics for the period ending %s, but it has data for the jobs %s; check that "+
 		"one of these jobs scrapes the exporter, that the exporter was running, and that --prometheus.selector matches it",
 		end.Format(time.DateTime), strings.Join(names, ", "))
 }

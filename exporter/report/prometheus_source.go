@@ -108,7 +108,7 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 			return result, nil
 		}
 	}
-	return nil, errors.New("Prometheus has fewer than two samples in the period; choose a longer period, or add historical " +
+	return nil, noDataf("Prometheus has fewer than two samples in the period; choose a longer period, or add historical " +
 		"data with \"bot-exporter backfill\"")
 }
 

@@ -2,6 +2,7 @@ package report
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -125,6 +126,16 @@ func (result *Result) ofSameInput() *Result {
 	}
 }
 
+// ErrNoData matches each error of Make which says that the source works, but has no data for the period, bot or channel.
+var ErrNoData = errors.New("no data for the report")
+
+// missingDataError is an explanation that matches ErrNoData.
+type missingDataError struct{ error }
+
+func (missingDataError) Is(target error) bool { return target == ErrNoData }
+
+func noDataf(format string, args ...any) error { return missingDataError{fmt.Errorf(format, args...)} }
+
 // NoDataError is the error that Make returns if the source has data, but none in the period.
 type NoDataError struct {
 	Period    timetext.TimeRange // the period of the report
@@ -139,6 +150,9 @@ func (e *NoDataError) Error() string {
 	return fmt.Sprintf("no data %s: the available data is %s; try --from=%s --to=%s", e.Period, e.Available,
 		e.Available.From.Format(time.DateOnly), e.Available.To.Format(time.DateOnly))
 }
+
+// Is makes the error match ErrNoData.
+func (*NoDataError) Is(target error) bool { return target == ErrNoData }
 
 // checkCoverage returns a NoDataError if s lies entirely outside the range of the data.
 func (result *Result) checkCoverage(s timetext.TimeRange) error {

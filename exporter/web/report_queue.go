@@ -27,7 +27,7 @@ const (
 // ReportConfig configures a Reporter.
 type ReportConfig struct {
 	// Make calculates a report. It may call progress with the number of events read and their total.
-	// Clients see an error only if it is a *ReportError. It returns an error that wraps ErrNoReportData
+	// Clients see an error only if it is a *ReportError. It returns an error that matches report.ErrNoData
 	// if the source works but has no data for the selection.
 	Make    func(ctx context.Context, o report.Options, progress func(done, all uint64)) (*report.Report, error)
 	Zone    *time.Location

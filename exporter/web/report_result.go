@@ -24,9 +24,6 @@ type ReportError struct {
 
 func (e *ReportError) Error() string { return e.Title + ": " + e.Text }
 
-// ErrNoReportData indicates that the source of a report has no data for the period, bot or channel.
-var ErrNoReportData = errors.New("no data for the report")
-
 var errReportFailed = &ReportError{http.StatusInternalServerError, "The report failed",
 	`The exporter could not calculate the report. For the reason, search its log for "failed to calculate report".`}
 
@@ -57,7 +54,7 @@ func (r *Reporter) calculate(ctx context.Context, j *reportJob, e Engine) (resul
 	defer cancel()
 	s := j.key.selection
 	made, err := r.make(ctx, s, j)
-	if s.from == "" && errors.Is(err, ErrNoReportData) { // A new installation has no data for last week.
+	if s.from == "" && errors.Is(err, report.ErrNoData) { // A new installation has no data for last week.
 		s.from, s.to = r.existingData(err)
 		made, err = r.make(ctx, s, j)
 	}
@@ -75,7 +72,7 @@ func (r *Reporter) calculate(ctx context.Context, j *reportJob, e Engine) (resul
 func (r *Reporter) make(ctx context.Context, s selection, j *reportJob) (*report.Report, error) {
 	period, err := report.ParsePeriod(s.from, s.to, time.Now(), r.cfg.Zone)
 	if err != nil { // The request was valid, so the period has become empty, as "today" is at midnight.
-		return nil, fmt.Errorf("%w: %w", ErrNoReportData, err)
+		return nil, fmt.Errorf("%w: %w", report.ErrNoData, err)
 	}
 	if j.key.approximate {
 		period = period.Approximate()
@@ -114,7 +111,7 @@ func (r *Reporter) explain(ctx context.Context, err error) *ReportError {
 	case errors.As(err, &noData):
 		return &ReportError{http.StatusNotFound, "No data",
 			fmt.Sprintf("There is no data %s. The available data is %s.", noData.Period, noData.Available)}
-	case errors.Is(err, ErrNoReportData):
+	case errors.Is(err, report.ErrNoData):
 		r.cfg.Log.Info("found no data for report", "err", err)
 		return &ReportError{http.StatusNotFound, "No data", "There is no data for this selection. Choose another period, bot or channel. " +
 			"If the exporter is new, check on the status page that events arrive."}

@@ -65,17 +65,17 @@ func TestReportErrorsHaveTheirStatusAndText(t *testing.T) {
 		&ReportError{http.StatusBadGateway, "Title", "Text"}: "502 Title: Text",
 		&report.NoDataError{Period: days(0, 0), Available: days(2, 3)}: "404 No data: There is no data from 1970-01-01 00:00 to " +
 			"1970-01-02 00:00. The available data is from 1970-01-03 00:00 to 1970-01-05 00:00.",
-		ErrNoReportData: "404 No data: There is no data for this selection. Choose another period, bot or channel. " +
+		report.ErrNoData: "404 No data: There is no data for this selection. Choose another period, bot or channel. " +
 			"If the exporter is new, check on the status page that events arrive.",
 	} {
 		inReportBubble(t, func(t *testing.T, s *reportServer) {
 			s.fail = func() error { return err }
 			w := s.get("format=csv")
 			assert.Equal(t, want+"\n", fmt.Sprint(w.Code, " ", w.Body))
-			assert.Equal(t, errors.Is(err, ErrNoReportData), s.started.Load() == 2, "only a lack of data leads to another period")
+			assert.Equal(t, errors.Is(err, report.ErrNoData), s.started.Load() == 2, "only a lack of data leads to another period")
 		})
 	}
-	from, to := new(Reporter).existingData(ErrNoReportData)
+	from, to := new(Reporter).existingData(report.ErrNoData)
 	assert.Equal(t, []string{"now/w", "now/w"}, []string{from, to})
 }
 

@@ -75,11 +75,7 @@ func (s *reportServer) make(ctx context.Context, o report.Options) (*report.Repo
 		set.Apply(s.firstEvent.UnixNano(), &e, nil)
 		return time.Now(), nil
 	}
-	r, err := report.Make(ctx, &report.Events{Config: collectors.Defaults(), Run: replay}, o)
-	if err != nil {
-		err = errors.Join(ErrNoReportData, err)
-	}
-	return r, err
+	return report.Make(ctx, &report.Events{Config: collectors.Defaults(), Run: replay}, o)
 }
 
 func (s *reportServer) request(ctx context.Context, query, accept string) *httptest.ResponseRecorder {

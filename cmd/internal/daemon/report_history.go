@@ -13,7 +13,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
-	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
 // pollInterval is how often a report or the fill checks whether the engine has caught up.
@@ -68,12 +67,12 @@ func (h *historyReports) read(ctx context.Context, o report.Options, progress fu
 	o.Partition = h.engine.ConfiguredSettings().Partition
 	if source.NeedsReplay(o.Period, func() (stream.Extent, error) { return h.stream.extent(ctx) }) {
 		r, err := h.stream.replay(ctx, o, progress)
-		if err == nil || ctx.Err() != nil || errors.Is(err, web.ErrNoReportData) {
+		if err == nil || ctx.Err() != nil || errors.Is(err, report.ErrNoData) {
 			return r, err
 		}
 		h.log.Info("failed to replay the stream for a report; using the history, which is less precise for this period", "err", err)
 	}
-	return makeReport(ctx, source, o, new(false))
+	return report.Make(ctx, source, o)
 }
 
 // waitForEvents waits until the history has the messages that are known to be in the stream. It does not wait for an

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
@@ -111,3 +112,6 @@ func (f *historyFill) save(days []history.File) error {
 	}
 	return nil
 }
+
+// isReadFailure reports whether an error from the Run function of a source means that the stream was not read.
+func isReadFailure(err error) bool { return err != nil && !errors.Is(err, input.ErrNoValidEvents) }

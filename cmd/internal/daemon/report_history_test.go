@@ -94,7 +94,7 @@ func TestOddPeriodsAreReplayedWhileTheStreamHasTheirEvents(t *testing.T) {
 	for _, o := range []report.Options{days, odd} {
 		o.Bot = "nobody"
 		_, err := c.Make(t.Context(), o, ignoreProgress)
-		require.ErrorIs(t, err, web.ErrNoReportData)
+		require.ErrorIs(t, err, report.ErrNoData)
 	}
 	s.keepNewest(t, 2)
 	assert.Zero(t, replayed(odd))

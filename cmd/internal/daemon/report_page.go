@@ -5,10 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
-
-	v1 "github.com/prometheus/client_golang/api/prometheus/v1"
-	"github.com/prometheus/common/model"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/reportcmd"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
@@ -62,7 +58,9 @@ func (d *daemon) reportConfig(eng *engine.Engine, store engine.Store) (web.Repor
 	c.Why = reportcmd.SuggestWhy(flags)
 	c.Chats = reportcmd.SuggestChats(flags)
 	if source := d.report.prometheusSource(d.log.WarnConfig); source != nil {
-		c.Make = prometheusReports{source}.make
+		c.Make = func(ctx context.Context, o report.Options, _ func(done, all uint64)) (*report.Report, error) {
+			return report.Make(ctx, source, o)
+		}
 		return c, nil
 	}
 	h := &historyReports{engine: eng, dir: cli.CheckpointDir(d.storagePath), stream: d.newStreamReader(eng), log: d.log.Logger}
@@ -70,42 +68,4 @@ func (d *daemon) reportConfig(eng *engine.Engine, store engine.Store) (web.Repor
 	c.Make = h.make
 	c.Why = h.onlyForStoredEvents(c.Why)
 	return c, h.fill
-}
-
-// makeReport calculates a report. The source must set *failed if it cannot be read. Any other error means
-// that the source lacks the data.
-func makeReport(ctx context.Context, source report.Source, o report.Options, failed *bool) (*report.Report, error) {
-	r, err := report.Make(ctx, source, o)
-	if err != nil && !*failed {
-		err = fmt.Errorf("%w: %w", web.ErrNoReportData, err)
-	}
-	return r, err
-}
-
-// prometheusReports calculates reports by querying Prometheus.
-type prometheusReports struct{ source *report.Prometheus }
-
-func (p prometheusReports) make(ctx context.Context, o report.Options, _ func(done, all uint64)) (*report.Report, error) {
-	api := &watchedAPI{API: p.source.API}
-	source := *p.source
-	source.API = api
-	return makeReport(ctx, &source, o, &api.failed)
-}
-
-// watchedAPI records whether a request to Prometheus has failed or returned warnings.
-type watchedAPI struct {
-	v1.API
-	failed bool
-}
-
-func (a *watchedAPI) Query(ctx context.Context, query string, at time.Time, o ...v1.Option) (model.Value, v1.Warnings, v1.Infos, error) {
-	value, warnings, infos, err := a.API.Query(ctx, query, at, o...)
-	a.failed = a.failed || err != nil || len(warnings) > 0
-	return value, warnings, infos, err
-}
-
-func (a *watchedAPI) QueryRange(ctx context.Context, query string, r v1.Range, o ...v1.Option) (model.Value, v1.Warnings, v1.Infos, error) {
-	value, warnings, infos, err := a.API.QueryRange(ctx, query, r, o...)
-	a.failed = a.failed || err != nil || len(warnings) > 0
-	return value, warnings, infos, err
 }

@@ -3,6 +3,7 @@ package daemon
 import (
 	"context"
 	"errors"
+	"fmt"
 	"runtime"
 	"runtime/metrics"
 	"time"
@@ -10,7 +11,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/reportcmd"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
-	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
@@ -74,22 +74,16 @@ func (s *streamReader) events(cancel context.CancelCauseFunc, period report.Peri
 	return reportcmd.StreamSource(s.engine.ConfiguredSettings(), s.nats, s.source, period, o)
 }
 
-// isReadFailure reports whether an error from the Run function of a source means that the stream was not read.
-func isReadFailure(err error) bool { return err != nil && !errors.Is(err, input.ErrNoValidEvents) }
-
 // replay calculates a report from all events in the stream.
 func (s *streamReader) replay(ctx context.Context, o report.Options, progress func(done, all uint64)) (*report.Report, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	source := s.events(cancel, o.Period, count.StreamOptions{MaxMessages: s.maxMessages, Progress: progress})
-	var failed bool
-	run := source.Run
-	source.Run = func(ctx context.Context, set *collectors.Set) (time.Time, error) {
-		end, err := run(ctx, set)
-		failed = isReadFailure(err)
-		return end, err
+	r, err := report.Make(ctx, source, o)
+	if errors.Is(err, input.ErrNoValidEvents) {
+		return nil, fmt.Errorf("%w: %w", report.ErrNoData, err)
 	}
-	return makeReport(ctx, source, o, &failed)
+	return r, err
 }
 
 // replayPause returns the pause between two batches of a replay. While the engine has a backlog, the

@@ -9,10 +9,12 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
 func TestReplayReadsTheSameSubjectsButNeverCreatesTheStream(t *testing.T) {
@@ -52,4 +54,15 @@ func TestReplayMayUseSeventyPercentOfTheMemoryLimit(t *testing.T) {
 	assert.True(t, newHeapGuard().exceeded())
 	runtime.KeepAlive(ballast)
 	assert.False(t, newHeapGuard().exceeded(), "garbage does not count")
+}
+
+func TestReplayOfOnlyRejectedEventsHasNoData(t *testing.T) {
+	s := startStream(t)
+	_, err := s.js.Publish("a.events.shop", []byte("{"))
+	require.NoError(t, err)
+	d := parseDaemon(t, s.flags("--storage.path="+t.TempDir())...)
+	eng, _ := d.startEngine(t, s)
+	_, err = d.newStreamReader(eng).replay(t.Context(), periodOptions(t, "3d", ""), ignoreProgress)
+	require.ErrorIs(t, err, input.ErrNoValidEvents)
+	require.ErrorIs(t, err, report.ErrNoData)
 }
