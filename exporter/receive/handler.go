@@ -80,6 +80,7 @@ type server struct {
 	bufferedSpanBytes      atomic.Int64  // total size of the decoded spans that await translation
 	diagnostics            *diagnostics.Tracker
 	ignored                ignoredSpans
+	rejectedReads          rejectedReads
 	pricer                 pricer
 	received, rejected     *prometheus.CounterVec
 	evicted                *prometheus.CounterVec
@@ -221,6 +222,7 @@ func (s *server) registerMetrics(registerer prometheus.Registerer, mux *http.Ser
 	s.diagnostics = diagnostics.New(s.Chats.HandoverTools, time.Now)
 	s.received = vector(self.ReceivedEvents)
 	s.rejected = vector(self.ReceiverRejected)
+	s.rejectedReads.counts = map[string]float64{}
 	s.ignored.counter = vector(self.IgnoredSpans)
 	s.pricer.unpriced = vector(self.UnpricedCalls)
 	s.pricer.unpricedModels = metric.NewLimit(self.UnpricedCalls.Label("model").Limit)

@@ -115,6 +115,7 @@ func (s *server) reject(w http.ResponseWriter, r *http.Request, err error) {
 	} else {
 		s.Log.Warn("failed to store events", "err", err)
 	}
+	s.rejectedReads.observe(r, rej.reason)
 	s.rejected.WithLabelValues(rej.reason).Inc()
 	s.deadLetter(rej)
 	writeRejection(w, r, rej, code)

@@ -66,7 +66,8 @@ type Options struct {
 	Warnings        func() []string // returns warnings to show on the status page; may be nil
 	SpanSummary     func() string   // describes the receiver's span stream on the status page; may be nil
 
-	Storage func() *StorageProblem // returns the embedded NATS server's shortage of storage, or nil; may be nil
+	Storage       func() *StorageProblem    // returns the embedded NATS server's shortage of storage, or nil; may be nil
+	RejectedReads func() map[string]float64 // counts the GET and HEAD requests that the receiver rejected, by reason; may be nil
 }
 
 // Handler returns the handler for /metrics, the health checks, the status page, the report, the current

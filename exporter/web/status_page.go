@@ -99,7 +99,7 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 		data.Receiver = o.Receiver
 		data.SendCommand = o.SendCommand
 		data.TypePrefix = cmp.Or(o.TypePrefix, event.DefaultTypePrefix)
-		data.RejectedRequests, data.UnstoredRequests = describeRejections(g.engine.Registry())
+		data.RejectedRequests, data.UnstoredRequests = describeRejections(g.engine.Registry(), o.RejectedReads)
 		if o.Warnings != nil {
 			data.Warnings = o.Warnings()
 		}

@@ -20,9 +20,15 @@ var earlyRejections = []struct{ reason, text string }{
 
 // describeRejections summarizes the requests that the HTTP receiver in this process has rejected early,
 // and those whose events it has failed to store. Each result is "" if there were none. These rejections are
-// not published to the stream, so they have to be read from the receiver's metrics.
-func describeRejections(registry prometheus.Gatherer) (early, unstored string) {
+// not published to the stream, so they have to be read from the receiver's metrics. The requests that
+// reads counts are left out, because they lose no events.
+func describeRejections(registry prometheus.Gatherer, reads func() map[string]float64) (early, unstored string) {
 	counts := rejectionsByReason(registry)
+	if reads != nil {
+		for reason, n := range reads() {
+			counts[reason] -= n
+		}
+	}
 	var list []string
 	for _, r := range earlyRejections {
 		if n := counts[r.reason]; n > 0 {

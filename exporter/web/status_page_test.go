@@ -129,7 +129,7 @@ func TestRejectedRequestsOmitZeroCounts(t *testing.T) {
 			for reason, n := range counted {
 				r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: self.ReceiverRejected.Name, ConstLabels: prometheus.Labels{"reason": reason}}, func() float64 { return n }))
 			}
-			early, _ := describeRejections(r)
+			early, _ := describeRejections(r, nil)
 			require.Equal(t, want, early)
 		})
 	}

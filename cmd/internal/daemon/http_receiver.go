@@ -61,6 +61,14 @@ func (r *receiver) spanSummary() string {
 	return ""
 }
 
+// rejectedReads counts the rejected GET and HEAD requests by reason, or returns nil before the receiver has started.
+func (r *receiver) rejectedReads() map[string]float64 {
+	if handler := r.handler.Load(); handler != nil {
+		return handler.RejectedReads()
+	}
+	return nil
+}
+
 const defaultReceiveAddress = "127.0.0.1:4318" // 4318 is the standard OTLP/HTTP port.
 
 // Names of the flags that messages refer to.

@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -18,6 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // postTurn sends a span with one turn of the bot shop.
@@ -102,6 +104,28 @@ func TestWarningsOfTheReceiverReachTheStatusPage(t *testing.T) {
 	require.Equal(t, http.StatusUnauthorized, status)
 	require.NotEmpty(t, d.webOptions.Warnings())
 	require.Equal(t, d.receiver.handler.Load().Warnings(), d.webOptions.Warnings())
+}
+
+func TestOnlyRejectedSendersAreAProblemOnTheStatusPage(t *testing.T) {
+	tokens := testutil.TempFile(t, "file", strings.Repeat("0123456789abcdef", 4))
+	for name, c := range map[string]struct{ flag, reason, problem string }{
+		"without tokens": {"--receive.tokens-file=", "not_found", "rejected 1 request to an unknown path (404)."},
+		"with tokens":    {"--receive.tokens-file=" + tokens, "unauthorized", "rejected 1 request without a valid token or password (401)."},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := parseEmbedded(t, t.TempDir(), "--receive", "--receive.listen-address=127.0.0.1:0", c.flag)
+			address, _ := d.start(t)
+			receiver := d.webOptions.Receiver.JoinPath("favicon.ico").String()
+			request(t, http.MethodGet, receiver, "")
+			request(t, http.MethodHead, receiver, "")
+			assert.NotContains(t, get(t, address), "Problems")
+			assert.Contains(t, get(t, address+"/metrics"), `bot_exporter_receive_refused_total{reason="`+c.reason+`"} 2`+"\n")
+
+			request(t, http.MethodPost, receiver, "{}")
+			page := func() string { return get(t, address) }
+			proctest.Until(t, "the cached status page has been replaced", func() bool { return strings.Contains(page(), c.problem) }, page)
+		})
+	}
 }
 
 func TestInvalidNATSURLStopsServeAndReceive(t *testing.T) {

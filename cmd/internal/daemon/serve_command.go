@@ -214,6 +214,7 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 		d.webOptions.SendCommand = sampleEventCommand(d.webOptions.Receiver, cfg.Events.TypePrefix)
 		d.webOptions.Warnings = f.receiver.warnings
 		d.webOptions.SpanSummary = f.receiver.spanSummary
+		d.webOptions.RejectedReads = f.receiver.rejectedReads
 	}
 	return d, nil
 }
