@@ -166,6 +166,7 @@ func (b *builder) itemRows(row Row, kpi int, groups []string, item string) []Row
 				row.ChartValues = append(row.ChartValues, number(2*len(b.spans)+i))
 			}
 		}
+		row.sample = b.chartSample(key, group)
 		columns := b.columnsOf(group)
 		for i, s := range b.spans {
 			row.Group = columns[i]

@@ -159,6 +159,9 @@ func (p *plan) build(source Capabilities) {
 		p.periodUsers = onlyPeriodUsers(withPeriodUsers(slices.Concat(b.catalog, p.columns)))
 	}
 	b.buildQuery(o, slices.Concat(b.catalog, p.columns, p.periodUsers))
+	if o.ChartStep != "" {
+		b.addSampleSizes()
+	}
 	if o.Detailed {
 		b.query.Releases = releaseCount(b.catalog)
 	}
@@ -205,6 +208,7 @@ type builder struct {
 	columns   map[string][][]string // see columnsOf
 
 	distribution *distribution // nil if no KPI needs it
+	sampleSizes  map[int]int   // for the index of a KPI in query.KPIs, the index of its denominator, if that is requested
 }
 
 // buildQuery sets b.query to request every KPI in catalog for the period, the previous period and

@@ -40,7 +40,8 @@ type chartPoint struct {
 	Left, Width       float64 // the area that shows the tooltip
 	BarLeft, BarWidth float64
 	X, Y, Height      float64
-	Known, Incomplete bool
+	Known             bool
+	Incomplete        bool // the step is only partly covered, or has few cases
 	Tooltip           string
 	URL               string // the report on the step; may be empty
 }
@@ -53,13 +54,14 @@ type mark struct {
 	Text string
 }
 
-// chartValues returns the row's values over time, with NaN for each step that the source does not cover. It returns nil if there is
+// chartValues returns the values to draw for a row, with NaN for each step that the source does not cover. It returns nil if there is
 // nothing to draw, because fewer than two values are known or all values are 0.
 func (r *Report) chartValues(row *Row) (values []float64, lowest, highest float64) {
 	lowest = math.Inf(1)
 	highest = math.Inf(-1)
 	known := 0
-	for i, v := range row.ChartValues {
+	for i := range row.ChartValues {
+		v := row.sample.drawn(row.ChartValues, i)
 		span := r.ChartSpans[i]
 		overlaps := func(s timetext.TimeRange) bool { return s.From.Before(span.To) && !s.To.Before(span.From) }
 		isFalseZero := v == 0 && r.result.Coverage != nil && !slices.ContainsFunc(r.result.Coverage, overlaps)
@@ -115,7 +117,7 @@ func (r *Report) chart(row *Row) *chart {
 	for i, v := range values {
 		at := float64(i)
 		p := chartPoint{Left: x(at), Width: roundToTenth(width), BarLeft: x(at + 0.15), BarWidth: math.Round(70*width) / 100,
-			X: x(at + 0.5), Known: isKnown(v), Incomplete: r.isIncomplete(i), Tooltip: r.stepText(row.Unit, i, v)}
+			X: x(at + 0.5), Known: isKnown(v), Incomplete: r.isIncomplete(i) || row.sample.isSmall(i), Tooltip: r.stepText(row, i, v)}
 		if p.Known {
 			p.Y = y(v)
 			p.Height = roundToTenth(plotBottom - y(v))
@@ -210,11 +212,14 @@ func (r *Report) stepLayouts() dateLayouts {
 
 func (r *Report) stepName(i int) string { return r.ChartSpans[i].From.Format(r.stepLayouts().tooltip) }
 
-// stepText returns the tooltip for the value v of the step with index i.
-func (r *Report) stepText(u collectors.Unit, i int, v float64) string {
+// stepText returns the tooltip for the step with index i, which is drawn with the value v.
+func (r *Report) stepText(row *Row, i int, v float64) string {
+	u := row.Unit
 	switch {
 	case !isKnown(v):
 		return r.stepName(i) + ": no data"
+	case row.sample.isSmall(i):
+		return r.stepName(i) + ": " + FormatValue(u, row.ChartValues[i]) + " (few cases, drawn as " + FormatValue(u, v) + ")"
 	case r.isIncomplete(i):
 		return r.stepName(i) + ": " + FormatValue(u, v) + " (incomplete)"
 	default:
@@ -295,7 +300,7 @@ func (r *Report) sparkline(row *Row) *sparkline {
 	var lines []string
 	height := max(highest-lowest, minRelativeRange*math.Abs(highest))
 	for i, v := range values {
-		lines = append(lines, r.stepText(row.Unit, i, v))
+		lines = append(lines, r.stepText(row, i, v))
 		if !isKnown(v) {
 			continue
 		}

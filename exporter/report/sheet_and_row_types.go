@@ -36,6 +36,7 @@ type Row struct {
 	warnings    []string  // the value of the optional key "warnings" in JSON
 
 	missing *collectors.Signal // a signal that the KPI needs and that the input lacks; nil if there is none
+	sample  chartSample        // the denominators of ChartValues
 }
 
 // unknown reports whether the row has no value because the input cannot support the KPI.

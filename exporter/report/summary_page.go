@@ -76,14 +76,17 @@ func indexSamples(rows []Row) map[sampleID]*Row {
 // botRows returns the per-bot rows of each KPI in the summary query.
 func (b *builder) botRows() (list []kpiByBot) {
 	b.groups = b.findGroups()
+	b.sampleSizes = map[int]int{}
 	for kpi := 0; kpi < len(b.query.KPIs); kpi++ {
-		k := kpiByBot{KPI: b.query.KPIs[kpi], rows: b.shownRows("", kpi), index: kpi}
+		k := kpiByBot{KPI: b.query.KPIs[kpi], index: kpi}
 		if isTested(&k.KPI) {
 			if hasSampleSize(&k.KPI) { // A count is its own sample size.
 				kpi++ // see summaryKPIs
+				b.sampleSizes[k.index] = kpi
 			}
 			k.samples = indexSamples(b.shownRows("", kpi))
 		}
+		k.rows = b.shownRows("", k.index)
 		list = append(list, k)
 	}
 	return list

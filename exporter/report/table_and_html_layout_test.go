@@ -24,7 +24,7 @@ func (s fixedSource) Read(_ context.Context, q *Query) (*Result, error) {
 	for query, a := range map[*Query]*Result{q: a, q.Summary: a.Summary} {
 		for kpi, k := range query.KPIs {
 			name := k.Name
-			if query == q.Summary && k.Description == "" { // summaryKPIs adds KPIs without a description to hold sample sizes
+			if k.Description == "" { // see sampleSizeOf
 				name = "cases of " + name
 			}
 			for labels, numbers := range s[name] {

@@ -1,0 +1,88 @@
+package report
+
+import (
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+// hourOfChats is a number of chats, of which some have only failed tool calls.
+type hourOfChats struct{ chats, failed int }
+
+// toolErrorRows returns the report on a day that starts with the given hours, and its two rows of the tool error rate: the
+// total and the bot's own row.
+func toolErrorRows(t *testing.T, callsPerChat int, hours ...hourOfChats) (*Report, []Row) {
+	t.Helper()
+	var l chatLog
+	for hour, h := range hours {
+		for i := range h.chats {
+			call := event.Event{Kind: event.ToolCalled, Tool: "t"}
+			if i < h.failed {
+				call.Error = "timeout"
+			}
+			l.exchange(time.Date(2026, 3, 2, hour, i+1, 0, 0, time.UTC), "shop", strconv.Itoa(i), slices.Repeat([]event.Event{call}, callsPerChat)...)
+		}
+	}
+	r := l.report(t, charted)
+	all := r.allSeries()
+	own := all[slices.IndexFunc(all, func(s *kpiSeries) bool { return s.row.KPI == "Tool error rate" })]
+	return r, []Row{findRow(t, r.Rows, "Tool error rate"), own.row}
+}
+
+func TestStepWithFewChatsIsDrawnWithItsNeighbors(t *testing.T) {
+	for name, c := range map[string]struct {
+		callsPerChat int
+		hours        []hourOfChats
+		want         []float64
+	}{
+		"a single chat draws no spike":     {1, []hourOfChats{{10, 1}, {1, 1}, {9, 0}}, []float64{0.1, 0.1, 0}},
+		"nor does a chat with many calls":  {6, []hourOfChats{{10, 1}, {1, 1}, {9, 0}}, []float64{0.1, 0.1, 0}},
+		"an outage keeps its height":       {1, []hourOfChats{{10, 1}, {5, 5}, {10, 0}}, []float64{0.1, 1, 0}},
+		"so does an outage of many calls":  {30, []hourOfChats{{10, 1}, {2, 2}, {10, 0}}, []float64{0.1, 1, 0}},
+		"a small bot's outage is visible":  {1, []hourOfChats{{3, 0}, {2, 0}, {4, 4}, {2, 0}, {3, 0}}, []float64{0, 4.0 / 9, 0.5, 4.0 / 9, 0}},
+		"a first trial has a chart":        {1, []hourOfChats{{1, 1}, {3, 0}}, []float64{0.25, 0.25}},
+		"an hour without chats stays open": {1, []hourOfChats{{1, 1}, {}, {4, 0}}, []float64{0.2, nan, 0.2}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r, rows := toolErrorRows(t, c.callsPerChat, c.hours...)
+			for i := range rows {
+				drawn, _, _ := r.chartValues(&rows[i])
+				require.NotNil(t, drawn)
+				assert.InDeltaSlice(t, c.want, drawn[:len(c.want)], 1e-6)
+			}
+		})
+	}
+}
+
+func TestAveragedStepIsMarkedAndKeepsItsOwnValue(t *testing.T) {
+	r, rows := toolErrorRows(t, 1, hourOfChats{10, 1}, hourOfChats{1, 1}, hourOfChats{9, 0}, hourOfChats{9, 0}, hourOfChats{9, 0})
+	c := r.chart(&rows[0])
+	assert.Equal(t, "Mon 2 Mar 2026, 01:00: 100.0% (few cases, drawn as 10.0%)", c.Steps[1].Tooltip)
+	assert.True(t, c.Steps[1].Incomplete)
+	assert.False(t, c.Steps[2].Incomplete)
+	assert.Equal(t, "10%", c.Values[len(c.Values)-1].Text, "the top of the axis")
+}
+
+func TestEachQuotientOfThePageKnowsItsCases(t *testing.T) {
+	r := simulatedPage(t)
+	quotients := 0
+	for i := range r.Rows {
+		row := &r.Rows[i]
+		if k := r.kpiOf(row); k == nil || !hasSampleSize(k) {
+			continue
+		}
+		for step, v := range row.ChartValues {
+			if isKnown(v) {
+				quotients++
+				assert.Positive(t, row.sample.cases[step], row.KPI)
+			}
+		}
+	}
+	require.Positive(t, quotients)
+}
