@@ -135,7 +135,7 @@ func TestLocationLinksToItsRowOrChannel(t *testing.T) {
 	for query, isAffected := range map[string]func(int) bool{"bot=shop": usesOrders, "bot=shop&channel=web": usesWeb} {
 		source := editedWeeks(t, from11To13(isAffected, failTool))
 		r := chartedReport(t, source, "2026-03-09", "2026-03-15")
-		address, err := url.Parse(r.page(controls.view(timetext.TimeRange{})).Overview.Changes[0].Entries[0].Location.URL)
+		address, err := url.Parse(worseEntries(r.page(controls.view(timetext.TimeRange{})))[0].Location.URL)
 		require.NoError(t, err)
 		assert.Equal(t, query+"&from=2026-03-11&to=2026-03-13", address.RawQuery)
 		r = mustMake(t, source, Options{Period: r.Period, Bot: "shop", Channel: address.Query().Get("channel")}.Charted())

@@ -89,6 +89,8 @@ func (t *timeline) isDay(span int) bool {
 // stepRange is a range of consecutive steps of a timeline, which excludes the step end.
 type stepRange struct{ first, end int }
 
+func (r stepRange) length() int { return r.end - r.first }
+
 func (t *timeline) spanOf(r stepRange) timetext.TimeRange {
 	return timetext.TimeRange{From: t.spans[r.first].From, To: t.spans[r.end-1].To}
 }

@@ -117,12 +117,20 @@ func displayedRows(t *testing.T, r *Report) map[string][][]string {
 	for line := range strings.Lines(plainSpaces.Replace(render(t, r.Table))) {
 		rows["table"] = append(rows["table"], columnGap.Split(strings.TrimSpace(line), -1))
 	}
-	for _, row := range htmlRow.FindAllString(plainSpaces.Replace(render(t, r.HTML)), -1) {
-		var cells []string
-		for _, cell := range htmlCell.FindAllString(row, -1) {
-			cells = append(cells, html.UnescapeString(htmlTags.ReplaceAllString(cell, "")))
+	for body := range strings.SplitSeq(plainSpaces.Replace(render(t, r.HTML)), "</tbody>") {
+		bot := "" // The page names the bot of a change in a heading, whereas the text table names it in each row.
+		for _, row := range htmlRow.FindAllString(body, -1) {
+			var cells []string
+			for _, cell := range htmlCell.FindAllString(row, -1) {
+				cells = append(cells, html.UnescapeString(htmlTags.ReplaceAllString(cell, "")))
+			}
+			if strings.HasPrefix(row, `<tr class="incident">`) {
+				bot = strings.Fields(cells[0])[0] + ": "
+				continue
+			}
+			cells[0] = bot + cells[0]
+			rows["html"] = append(rows["html"], cells)
 		}
-		rows["html"] = append(rows["html"], cells)
 	}
 	return rows
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -15,19 +16,18 @@ type WhyCommand func(kpi string, of Pair, span timetext.TimeRange) string
 // changeList lists the significant changes that have the same verdict.
 type changeList struct {
 	Title, Verdict, Note string
-	Entries              []changeEntry
+	Incidents            []incidentView
 	HasCommands          bool
 }
 
-// changeEntry is a line of a changeList.
+// changeEntry is a line of an incidentView.
 type changeEntry struct {
-	Bot, Name, When string
+	Name, When      string
+	IsShorter       bool // the change lasted much less long than its incident, so the line shows its own time
 	Value, Previous string
 	Change          changeView
 	URL             string // where the page has more about the change; may be empty
-	StartURL        string // the report on the first day of an incident; may be empty
 	Command         string // see WhyCommand
-	StartsBot       bool   // the entry is the first of its bot
 	Location        *locationEntry
 }
 
@@ -59,25 +59,27 @@ func (b *pageBuilder) changeLists(s *summary) (lists []changeList) {
 
 func (b *pageBuilder) changeList(title, verdict string, group changeGroup) changeList {
 	list := changeList{Title: title, Verdict: verdict, Note: group.note}
-	for i := range group.changes {
-		c := &group.changes[i]
-		entry := changeEntry{Bot: c.botName(), Name: c.subject(), When: c.when, Change: newChangeView(&c.Row, verdict)}
-		entry.Value = FormatValue(c.Unit, c.Value)
-		entry.Previous = FormatValue(c.Unit, c.Previous)
-		entry.StartsBot = i == 0 || c.bot() != group.changes[i-1].bot()
-		switch verdict {
-		case "worse":
-			entry.URL = cmp.Or(b.urlOfChart(c), b.urlOfFigure(c))
-			entry.StartURL = b.urlOfStart(c)
-			entry.Command = b.whyCommand(c)
-			entry.Location = b.locationEntry(c)
-			list.HasCommands = list.HasCommands || entry.Command != ""
-		case "better":
-			entry.URL = b.urlOfFigure(c)
-		}
-		list.Entries = append(list.Entries, entry)
+	for _, e := range episodes(group.changes) {
+		v := b.incidentView(e, verdict)
+		list.Incidents = append(list.Incidents, v)
+		list.HasCommands = list.HasCommands || slices.ContainsFunc(v.Entries, func(entry changeEntry) bool { return entry.Command != "" })
 	}
 	return list
+}
+
+func (b *pageBuilder) changeEntry(c *change, verdict string) changeEntry {
+	entry := changeEntry{Name: c.subject(), When: c.when, Change: newChangeView(&c.Row, verdict)}
+	entry.Value = FormatValue(c.Unit, c.Value)
+	entry.Previous = FormatValue(c.Unit, c.Previous)
+	switch verdict {
+	case "worse":
+		entry.URL = cmp.Or(b.urlOfChart(c), b.urlOfFigure(c))
+		entry.Command = b.whyCommand(c)
+		entry.Location = b.locationEntry(c)
+	case "better":
+		entry.URL = b.urlOfFigure(c)
+	}
+	return entry
 }
 
 // locationEntry returns the line that says where a change happened, or nil if that is unknown.
@@ -102,38 +104,30 @@ func (b *pageBuilder) urlOfLocation(c *change) string {
 		if b.controls == nil {
 			return "#" + id
 		}
-		return b.requestOf(c, c.steps).url("") + "#" + id
+		return b.requestOf(c.bot(), c.steps).url("") + "#" + id
 	}
 	if b.controls == nil || l.split.table != "" {
 		return ""
 	}
-	request := b.requestOf(c, c.steps)
+	request := b.requestOf(c.bot(), c.steps)
 	request.Channel = l.labels
 	return request.url("") + "#" + chartAnchor(c.KPI)
 }
 
-// isOfWholeDays reports whether a change is an incident in steps of a day or more, which a page can select by their dates.
-func (b *pageBuilder) isOfWholeDays(c *change) bool {
-	return c.when != "" && clockSteps[b.timeline.step] == 0
-}
-
-// requestOf selects the bot of a change. For an incident, it also selects the given steps, so that the other days do not dilute
-// the values.
-func (b *pageBuilder) requestOf(c *change, steps stepRange) Controls {
+// requestOf selects a bot and the steps of an incident, so that the rest of the period does not dilute the values.
+func (b *pageBuilder) requestOf(bot string, steps stepRange) Controls {
 	request := b.controls.request
-	request.Bot = c.bot()
-	if b.isOfWholeDays(c) {
-		request.selectDays(b.timeline.spanOf(steps))
+	request.Bot = bot
+	span := b.timeline.spanOf(steps)
+	switch {
+	case steps.length() == b.timeline.steps: // The period stays as it was written, which can be relative.
+	case clockSteps[b.timeline.step] == 0:
+		request.selectDays(span)
+	default:
+		request.From = span.From.Format(time.RFC3339)
+		request.To = span.To.Format(time.RFC3339)
 	}
 	return request
-}
-
-// urlOfStart returns the address of the report on an incident's first step, or "" if there is no such page.
-func (b *pageBuilder) urlOfStart(c *change) string {
-	if b.controls == nil || !b.isOfWholeDays(c) {
-		return ""
-	}
-	return b.requestOf(c, stepRange{c.steps.first, c.steps.first + 1}).url("")
 }
 
 func (b *pageBuilder) whyCommand(c *change) string {

@@ -58,9 +58,25 @@ func chartTitle(t *testing.T, page, id string) string {
 	return html.UnescapeString(found[0][1])
 }
 
+type entryOfBot struct {
+	changeEntry
+	Bot string
+}
+
+func entriesOf(changes changeList) (list []entryOfBot) {
+	for _, incident := range changes.Incidents {
+		for _, entry := range incident.Entries {
+			list = append(list, entryOfBot{entry, incident.Bot})
+		}
+	}
+	return list
+}
+
+func worseEntries(p pageData) []entryOfBot { return entriesOf(p.Overview.Changes[0]) }
+
 func TestWorseKPILinksToTheChartOnThePageOfItsBot(t *testing.T) {
 	controls := Controls{From: "2026-03-09", To: "2026-03-15", Channel: "web", Now: pageNow}
-	entries := failingCalls(t, Pair{Channel: "web"}, badWeekAndBadDay).page(controls.view(timetext.TimeRange{})).Overview.Changes[0].Entries
+	entries := worseEntries(failingCalls(t, Pair{Channel: "web"}, badWeekAndBadDay).page(controls.view(timetext.TimeRange{})))
 	require.Len(t, entries, 4)
 	pages := map[string]string{}
 	for _, entry := range entries {
@@ -78,7 +94,7 @@ func TestWorseKPILinksToTheChartOnThePageOfItsBot(t *testing.T) {
 func TestFileHasTheChartOfEachBotThatGotWorse(t *testing.T) {
 	r := failingCalls(t, Pair{}, badWeekAndBadDay)
 	page := render(t, r.HTML)
-	entries := r.page(nil).Overview.Changes[0].Entries
+	entries := worseEntries(r.page(nil))
 	require.Len(t, entries, 4)
 	for _, entry := range entries {
 		assert.Equal(t, entry.Bot+": "+entry.Name, chartTitle(t, page, strings.TrimPrefix(entry.URL, "#")))
@@ -131,7 +147,7 @@ func TestIncidentLinksToItsOwnDays(t *testing.T) {
 
 	assert.Contains(t, b.urlOfLocation(&c), "bot=shop&channel=web&from=2026-03-11&to=2026-03-12#")
 	page := render(t, func(w io.Writer) error { return r.Page(w, controls) })
-	assert.Regexp(t, `bot=shop&amp;from=2026-03-11&amp;to=2026-03-11"[^>]*>from 11 to 12 March</a>`, page)
+	assert.Equal(t, 1, strings.Count(page, `<a href="report?bot=shop&amp;from=2026-03-11&amp;to=2026-03-12">shop from 11 to 12 March</a>`))
 }
 
 func TestChartOfABotMarksOnlyItsOwnReleases(t *testing.T) {

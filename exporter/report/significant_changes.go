@@ -17,7 +17,7 @@ type change struct {
 	when         string             // a phrase for an incident, such as "on Monday, 7 December"; empty for the whole period
 	significance float64            // in standard deviations; positive for an improvement
 	series       *kpiSeries
-	steps        stepRange // of an incident
+	steps        stepRange // of an incident, or else all steps
 	now, before  observation
 	location     *location // nil if no single part accounts for the change
 }
@@ -162,6 +162,7 @@ func (r *Report) changeOf(s *kpiSeries, verdict string, tests int) *change {
 	c := &change{Row: s.row, series: s, now: s.now, before: s.usual, significance: s.improvement(s.now, s.usual)}
 	c.Previous = s.shown(s.usual)
 	c.span.To = r.Period.To
+	c.steps = stepRange{0, t.steps}
 	if !isIncident {
 		return c
 	}

@@ -89,7 +89,7 @@ func TestVerdictAllowsForSamplingAndDailySwings(t *testing.T) {
 		got := []string{r.verdict(&row)}
 		for _, list := range r.page(nil).Overview.Changes {
 			got = append(got, list.Title+": "+list.Note)
-			for _, entry := range list.Entries {
+			for _, entry := range entriesOf(list) {
 				got = append(got, entry.URL)
 			}
 		}
@@ -119,7 +119,7 @@ func TestSummaryListsRegressionsBeforeLargerImprovements(t *testing.T) {
 	var got []string
 	for _, list := range r.page(Controls{Now: pageNow}.view(r.Period.TimeRange)).Overview.Changes {
 		bots := ""
-		for _, entry := range list.Entries {
+		for _, entry := range entriesOf(list) {
 			bots += entry.Bot
 			assert.Equal(t, "report?bot="+entry.Bot+"#kpi-containment-rate", entry.URL)
 		}

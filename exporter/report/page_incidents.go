@@ -1,0 +1,96 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// releaseLead is how long before the first step of an incident a release can be, and still be named with it.
+const releaseLead = 24 * time.Hour
+
+// episode holds the changes of one bot that happened at about the same time, which are probably effects of one incident.
+type episode struct {
+	changes []*change // the most significant first
+	steps   stepRange // covers all changes
+}
+
+// episodes groups the changes, and keeps their order otherwise. Each change is compared only with the first change of an
+// episode, so that a long change cannot join two separate incidents.
+func episodes(changes []change) (list []episode) {
+	for i := range changes {
+		c := &changes[i]
+		at := slices.IndexFunc(list, func(e episode) bool { return c.coincidesWith(e.changes[0]) })
+		if at < 0 {
+			at = len(list)
+			list = append(list, episode{steps: c.steps})
+		}
+		e := &list[at]
+		e.changes = append(e.changes, c)
+		e.steps = stepRange{min(e.steps.first, c.steps.first), max(e.steps.end, c.steps.end)}
+	}
+	return list
+}
+
+// coincidesWith reports whether two changes of a bot began together, or share at least half of their time.
+func (c *change) coincidesWith(other *change) bool {
+	shared := min(c.steps.end, other.steps.end) - max(c.steps.first, other.steps.first)
+	longer := max(c.steps.length(), other.steps.length())
+	switch {
+	case c.bot() != other.bot():
+		return false
+	case c.when == "" || other.when == "": // A change of the whole period must not swallow the dates of an incident.
+		return shared >= longer-1
+	default:
+		return c.steps.first == other.steps.first || 2*shared >= longer
+	}
+}
+
+// incidentView is an episode in a changeList.
+type incidentView struct {
+	Bot, When string
+	URL       string // the bot's report on that time; may be empty
+	Release   string // may be empty
+	Entries   []changeEntry
+}
+
+func (b *pageBuilder) incidentView(e episode, verdict string) incidentView {
+	first := e.changes[0]
+	v := incidentView{Bot: first.botName(), When: "in the whole period", Release: b.releasesAtStart(first.bot(), e.steps)}
+	if e.steps.length() < b.timeline.steps {
+		v.When = b.timeline.describe(e.steps)
+	}
+	if b.controls != nil {
+		v.URL = b.requestOf(first.bot(), e.steps).url("")
+		if v.URL == b.controls.request.url("") {
+			v.URL = ""
+		}
+	}
+	for _, c := range e.changes {
+		entry := b.changeEntry(c, verdict)
+		entry.IsShorter = c.steps.length() < e.steps.length()-1
+		v.Entries = append(v.Entries, entry)
+	}
+	return v
+}
+
+// releasesAtStart names the bot's releases in the first of the steps or shortly before, or returns "" if there were none. It
+// does not say that the incident followed a release, because the order within a step is unknown.
+func (b *pageBuilder) releasesAtStart(bot string, steps stepRange) string {
+	const layout = "2 January, 15:04"
+	start := b.timeline.spans[steps.first]
+	var times []string
+	for _, release := range b.Releases {
+		if release.Bot == bot && start.From.Sub(release.At) <= releaseLead && release.At.Before(start.To) {
+			times = append(times, release.At.Format(layout))
+		}
+	}
+	switch len(times) {
+	case 0:
+		return ""
+	case 1:
+		return "Release on " + times[0]
+	default:
+		return fmt.Sprintf("%d releases from %s to %s", len(times), times[0], times[len(times)-1])
+	}
+}

@@ -1,0 +1,110 @@
+package report
+
+import (
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// changeOnDays returns an incident from the first to the last of some days in the week from 14 December.
+func changeOnDays(bot, kpi string, first, last int) change {
+	week := newTimeline(weekReport(nil).Period, Day)
+	steps := stepRange{first - 14, last - 13}
+	return change{Row: Row{KPI: kpi, Group: []string{bot}}, steps: steps, when: week.describe(steps)}
+}
+
+func changeOfWeek(bot, kpi string) change {
+	return change{Row: Row{KPI: kpi, Group: []string{bot}}, steps: stepRange{0, 7}}
+}
+
+// incidentsOfWeek returns the incidents on the page of the week from 14 December.
+func incidentsOfWeek(request Controls, releases []Release, changes ...change) []incidentView {
+	r := weekReport(&Result{})
+	r.timeline = newTimeline(r.Period, Day)
+	r.Releases = releases
+	request.Now = pageNow
+	return newPageBuilder(r, request.view(r.Period.TimeRange)).changeList("", "", changeGroup{changes: changes}).Incidents
+}
+
+func TestChangesOfOneIncidentShareAHeading(t *testing.T) {
+	for name, c := range map[string]struct {
+		changes []change
+		want    []string
+	}{
+		"the heading has the whole span": {
+			[]change{changeOnDays("shop", "A", 18, 20), changeOnDays("shop", "B", 17, 19)},
+			[]string{"shop from 17 to 20 December: A, B"}},
+		"a much shorter effect keeps its date": {
+			[]change{changeOnDays("shop", "A", 17, 20), changeOnDays("shop", "B", 17, 17)},
+			[]string{"shop from 17 to 20 December: A, B on Thursday, 17 December"}},
+		"consecutive days stay separate": {
+			[]change{changeOnDays("shop", "A", 15, 15), changeOnDays("shop", "B", 16, 16), changeOnDays("shop", "C", 15, 15)},
+			[]string{"shop on Tuesday, 15 December: A, C", "shop on Wednesday, 16 December: B"}},
+		"bots stay separate": {
+			[]change{changeOnDays("shop", "A", 15, 15), changeOnDays("bank", "A", 15, 15)},
+			[]string{"shop on Tuesday, 15 December: A", "bank on Tuesday, 15 December: A"}},
+		"an outage during a long incident stays separate": {
+			[]change{changeOnDays("shop", "A", 15, 20), changeOnDays("shop", "B", 18, 18)},
+			[]string{"shop from 15 to 20 December: A", "shop on Friday, 18 December: B"}},
+		"a change of the whole period does not swallow an incident": {
+			[]change{changeOfWeek("shop", "A"), changeOnDays("shop", "B", 14, 17), changeOfWeek("shop", "C")},
+			[]string{"shop in the whole period: A, C", "shop from 14 to 17 December: B"}},
+		"unless the incident fills almost all of it": {
+			[]change{changeOfWeek("shop", "A"), changeOnDays("shop", "B", 15, 20)},
+			[]string{"shop in the whole period: A, B"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var got []string
+			for _, incident := range incidentsOfWeek(Controls{}, nil, c.changes...) {
+				var names []string
+				for _, entry := range incident.Entries {
+					if entry.IsShorter {
+						entry.Name += " " + entry.When
+					}
+					names = append(names, entry.Name)
+				}
+				got = append(got, incident.Bot+" "+incident.When+": "+strings.Join(names, ", "))
+			}
+			assert.Equal(t, c.want, got)
+		})
+	}
+}
+
+func TestIncidentNamesTheReleasesAtItsStart(t *testing.T) {
+	for name, c := range map[string]struct {
+		releases []Release
+		want     string
+	}{
+		"on the first day":   {[]Release{{"shop", inDecember(17.75)}}, "Release on 17 December, 18:00"},
+		"on the day before":  {[]Release{{"shop", inDecember(16)}}, "Release on 16 December, 00:00"},
+		"earlier":            {[]Release{{"shop", inDecember(15.99)}}, ""},
+		"a later rollback":   {[]Release{{"shop", inDecember(18)}}, ""},
+		"of another bot":     {[]Release{{"bank", inDecember(17)}}, ""},
+		"several candidates": {[]Release{{"shop", inDecember(16.75)}, {"shop", inDecember(17.5)}}, "2 releases from 16 December, 18:00 to 17 December, 12:00"},
+	} {
+		assert.Equal(t, c.want, incidentsOfWeek(Controls{}, c.releases, changeOnDays("shop", "A", 17, 20))[0].Release, name)
+	}
+}
+
+func TestChangeOfTheWholePeriodLinksToItsBotUnlessThatIsThisPage(t *testing.T) {
+	week := changeOfWeek("shop", "A")
+	assert.Equal(t, "report?bot=shop&from=7d", incidentsOfWeek(Controls{From: "7d"}, nil, week)[0].URL)
+	assert.Empty(t, incidentsOfWeek(Controls{From: "7d", Bot: "shop"}, nil, week)[0].URL)
+}
+
+func TestIncidentOfHoursLinksToThoseHours(t *testing.T) {
+	zone := loadZone(t, "Asia/Kolkata")
+	r := &Report{Period: PeriodOf(inDecember(14), inDecember(14), zone), result: &Result{}}
+	r.timeline = newTimeline(r.Period, hour)
+	request := newPageBuilder(r, Controls{Now: pageNow}.view(r.Period.TimeRange)).requestOf("shop", stepRange{12, 17})
+	address, err := url.Parse(request.url(""))
+	require.NoError(t, err)
+	opened, err := ParsePeriod(address.Query().Get("from"), address.Query().Get("to"), pageNow, zone)
+	require.NoError(t, err)
+	assert.Equal(t, "14 December 2026, 12:00 to 17:00", rangeName(opened.TimeRange))
+	assert.Equal(t, 5*time.Hour, opened.Length())
+}
