@@ -71,7 +71,7 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 		b.do(b.run(`document.querySelector("#chart-unique-users a").focus()`), chromedp.KeyEvent(kb.Tab), chromedp.KeyEvent(kb.ArrowRight))
 		shown := eval[string](b, `getComputedStyle(document.querySelector("#chart-chats h3"), "::after").content`)
 		b.load(chromedp.KeyEvent(kb.Enter))
-		assert.Regexp(t, `^Tuesday, .*, bot "shop"$`, b.texts("h1")[0])
+		assert.Regexp(t, `^Tuesday, .*, bot "shop" Asia/Tokyo$`, b.texts("h1")[0])
 		assert.Regexp(t, `^"Tue .*: `+b.texts("#kpi-chats b")[0]+`"$`, shown)
 	})
 }

@@ -37,6 +37,7 @@ var document = template.Must(template.New("page.html").Funcs(template.FuncMap{
 // pageData is the input of the template page/page.html.
 type pageData struct {
 	Title, Subtitle string
+	Zone            string        // the name of the time zone
 	Controls        *controlsView // nil in a stand-alone file
 	Overview        *overview     // nil if the page shows only a message
 	Sections        []section
@@ -68,6 +69,7 @@ func MessagePage(w io.Writer, c Controls, title, text string) error {
 func (r *Report) page(controls *controlsView) pageData {
 	b := newPageBuilder(r, controls)
 	p := pageData{Title: r.title(), Controls: controls, Warnings: r.Warnings, About: r.result.About}
+	p.Zone = r.Period.From.Location().String()
 	p.Subtitle = strings.TrimSpace(r.comparisonNote() + " " + r.unequalPeriodsNote())
 	p.Overview = b.overview()
 	p.Sections = b.sections()

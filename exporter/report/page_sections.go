@@ -221,7 +221,7 @@ func (b *pageBuilder) listTable(rows []Row) tableView {
 
 // notes returns the remarks at the end of the page.
 func (b *pageBuilder) notes() []string {
-	list := append([]string{b.conventionsNote()}, b.Report.notes()...)
+	list := append(nonEmpty([]string{b.changeNote()}), b.Report.notes()...)
 	if _, missing := b.comparisonGap(); !missing && b.compared {
 		list = append(list, `A change is marked "better" or "worse" only if it is statistically significant, which is checked `+
 			`for rates, scores, waiting times and lost chats. `+

@@ -1,11 +1,9 @@
 package report
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
@@ -98,12 +96,10 @@ func (r *Report) isCompared() bool {
 	return hasPrevious(r.Rows) || slices.ContainsFunc(r.perBot, func(k kpiByBot) bool { return hasPrevious(k.rows) })
 }
 
-// conventionsNote explains the report's times and units. It includes the given sentences, which apply to only one format.
-func (r *Report) conventionsNote(ofFormat ...string) string {
-	sentences := []string{fmt.Sprintf("Dates and times are in the %s time zone.", r.Period.From.Location())}
-	sentences = append(sentences, ofFormat...)
-	if r.isCompared() {
-		sentences = append(sentences, `"pp" means percentage points. Changes in percent are calculated before rounding.`)
+// changeNote explains the units of the changes. It returns "" if the report shows no changes.
+func (r *Report) changeNote() string {
+	if !r.isCompared() {
+		return ""
 	}
-	return strings.Join(sentences, " ")
+	return `"pp" means percentage points. Changes in percent are calculated before rounding.`
 }

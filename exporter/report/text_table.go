@@ -25,7 +25,8 @@ func (r *Report) Table(w io.Writer) error {
 	out := bufio.NewWriter(w)
 	align(out, r.warningLines(), 1)
 	fmt.Fprintln(out, r.title())
-	conventions := r.conventionsNote(fmt.Sprintf("Long lists show only the %d largest items.", maxListItems))
+	conventions := strings.TrimSpace(fmt.Sprintf("Dates and times are in the %s time zone. Long lists show only the %d largest items. %s",
+		r.Period.From.Location(), maxListItems, r.changeNote()))
 	for _, note := range append([]string{r.comparisonNote(), conventions}, r.notes()...) {
 		if note != "" {
 			fmt.Fprintln(out, note)
