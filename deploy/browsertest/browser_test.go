@@ -99,7 +99,7 @@ func (b tab) click(selector, text string) chromedp.Action[chromedp.Void] {
 	b.t.Helper()
 	at := eval[[]float64](b, `{
 		const element = [...document.querySelectorAll(%q)].find((e) => %[2]q === "" || e.textContent === %[2]q);
-		element.scrollIntoView({ block: "center" });
+		if (!element.closest(".pinned")) element.scrollIntoView({ block: "center" });
 		const box = element.getClientRects()[0]; // A link can have several lines.
 		[box.x + box.width / 2, box.y + box.height / 2];
 	}`, selector, text)

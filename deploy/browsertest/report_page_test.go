@@ -2,6 +2,7 @@ package browsertest
 
 import (
 	"encoding/json"
+	"fmt"
 	"net"
 	"net/http"
 	"os/exec"
@@ -211,6 +212,42 @@ func TestReportPage(t *testing.T) {
 		b.do(b.click("label", "Period and filters"))
 		require.Equal(t, []string{"Apply"}, b.texts(applyButton))
 	})
+
+	for _, width := range []int64{390, 1300} {
+		t.Run(fmt.Sprint("another period or bot keeps the section at a width of ", width), func(t *testing.T) {
+			b := open(t, true)
+			b.do(chromedp.EmulateViewport(width, 700), b.run(`document.querySelector("#clicks").scrollIntoView()`))
+			openControls := func() {
+				if width < 600 {
+					b.do(b.click("label", "Period and filters"))
+				}
+			}
+			isInView := func() bool {
+				return eval[bool](b, `{
+					const heading = document.querySelector("#clicks h2").getBoundingClientRect();
+					heading.top >= document.querySelector(".pinned").getBoundingClientRect().bottom && heading.bottom <= innerHeight;
+				}`)
+			}
+			openControls()
+			b.load(b.click(".presets a", "Last 7 days"))
+			require.Equal(t, "#clicks", eval[string](b, "location.hash"))
+			proctest.Until(t, "the section is in view", isInView, nil)
+
+			openControls()
+			before := eval[float64](b, "scrollY")
+			b.do(b.run("document.forms[0].bot.focus()"))
+			require.Equal(t, before, eval[float64](b, "scrollY"), "the focus must not scroll the page")
+			b.fill("bot", "shop")
+			b.load(b.click(applyButton, ""))
+			require.Equal(t, []string{"51"}, b.texts(clicks))
+			proctest.Until(t, "the section is in view", isInView, nil)
+
+			b.do(b.run("scrollTo(0, 0)"))
+			openControls()
+			b.load(b.click(".presets a", "Last 30 days"))
+			require.Empty(t, eval[string](b, "location.hash"), "the reader has gone back to the overview")
+		})
+	}
 
 	t.Run("a text filter searches all rows of a long table", func(t *testing.T) {
 		b := open(t, true)

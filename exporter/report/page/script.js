@@ -1,5 +1,5 @@
 "use strict";
-/* global document, location */
+/* global document, location, window, ResizeObserver */
 // The page is complete without this script.
 
 // Browsers do not obey the Refresh header of a progress page if its address has a fragment, and location.reload would not
@@ -9,6 +9,38 @@ if (document.getElementById("reload") && location.hash) {
   url.search = url.search.endsWith("&") ? url.search.slice(0, -1) : url.search + "&";
   location.replace(url);
 }
+
+// Keeps the targets of links just below the pinned bar, whose height depends on the screen.
+const pinned = document.querySelector(".pinned");
+if (pinned) {
+  const fitPadding = () => (document.documentElement.style.scrollPaddingTop = `${pinned.offsetHeight + 12}px`);
+  fitPadding();
+  new ResizeObserver(fitPadding).observe(pinned);
+}
+
+// Returns the fragment of the section that the reader is looking at, or "" for the overview.
+function currentSection() {
+  if (!pinned) {
+    return location.hash; // A message has no sections, so it passes on the section of the report before it.
+  }
+  const barBottom = pinned.getBoundingClientRect().bottom;
+  // The last sections cannot scroll up to the bar, so a section that a link has opened comes first while its start is in view.
+  const linked = document.querySelector(":target")?.closest(".module[id]");
+  const linkedTop = linked?.getBoundingClientRect().top;
+  if (linkedTop >= 0 && linkedTop < window.innerHeight) {
+    return "#" + linked.id;
+  }
+  const line = barBottom + (window.innerHeight - barBottom) / 4;
+  const section = [...document.querySelectorAll(".module[id]")].findLast((s) => s.getBoundingClientRect().top < line);
+  return section ? "#" + section.id : "";
+}
+
+// Keeps the section when the period or a filter changes.
+for (const preset of document.querySelectorAll(".presets a")) {
+  preset.addEventListener("click", () => (preset.hash = currentSection()));
+}
+const form = document.querySelector("form.controls");
+form?.addEventListener("submit", () => (form.action = "report" + currentSection()));
 
 // Applies the menus of bots and channels at once.
 for (const menu of document.querySelectorAll(".controls select")) {
