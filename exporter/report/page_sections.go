@@ -131,8 +131,8 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 		}
 		s.Tables = append(s.Tables, view)
 	}
-	// Below a short list of figures, the chart leaves room for a wide table next to it.
-	s.Stacked = len(s.Tables) > 0 && s.Tables[0].Width == "wide" && len(s.Figures) <= maxStackedFigures
+	// Below a short list of figures, the chart leaves room for a table next to it.
+	s.Stacked = len(s.Tables) > 0 && s.Tables[0].Width != "full" && len(s.Figures) > 0 && len(s.Figures) <= maxStackedFigures
 	s.Chart = b.leadChart(kpis)
 	return s
 }
