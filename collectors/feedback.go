@@ -35,7 +35,7 @@ var (
 	RatedResponses = Number("All reviewable requests",
 		"Number of bot responses that got feedback (positive, negative or neutral). Unlike \"Reviewable responses\", it excludes "+
 			"responses that users could rate but did not.",
-		allRated).remark("that got feedback")
+		allRated).remark("responses that got feedback")
 	PositiveFeedback = Number("Positive feedback",
 		"Number of bot responses whose latest feedback rating is positive (thumbs up).",
 		rated(event.Positive))

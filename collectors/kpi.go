@@ -17,7 +17,7 @@ type KPI struct {
 	Name        string // the display name
 	FormerName  string // the name in the first release that had the KPI, if it differs; see [KPI.Key]
 	Description string // how the KPI is calculated; plain text, because both tooltips and reports show it
-	Remark      string // a phrase that the report page shows below the name, if the value seems to contradict another KPI
+	Remark      string // a phrase that the report page shows below the values, if the value seems to contradict another KPI
 	Unit        Unit
 	Numerator   Count
 	Denominator Count // the denominator of a ratio or average; empty for a plain count, whose value is the Numerator

@@ -26,19 +26,32 @@ func TestOutcomeSharesAddUpToTheRates(t *testing.T) {
 
 func TestFiguresThatSeemToContradictOthersAreExplained(t *testing.T) {
 	remarks := map[string]string{}
-	untested := map[string]bool{}
 	for _, s := range simulatedPage(t).page(nil).Sections {
-		for _, f := range s.Figures {
+		for _, f := range s.Remarks {
 			name, _, _ := strings.Cut(f.Name, " (last ")
-			remarks[name], untested[name] = f.Note, f.Change.Untested
+			remarks[name] = f.Text
 		}
 	}
 	for _, name := range []string{"All reviewable requests", "No feedback", "Returning users", "Distinct users (seen before)"} {
 		assert.NotEmpty(t, remarks[name], name)
 	}
 	assert.NotContains(t, remarks, "Thumbs up", "this total would seem to contradict the positive feedback")
-	for name, want := range map[string]bool{"Returning rate": true, "Containment rate": false, "Chats": false} {
-		assert.Equal(t, want, untested[name], "%s is marked with an unknown significance", name)
+}
+
+func TestFooterNamesTheRatesThatAreNotTested(t *testing.T) {
+	r := simulatedPage(t)
+	footer := strings.Join(r.page(nil).Notes, " ")
+	for i := range r.Rows {
+		row := &r.Rows[i]
+		k := r.kpiOf(row)
+		if k == nil || !row.isRateOrScore() || row.Item != "" || len(k.GroupBy) > 0 || isTested(k) {
+			continue
+		}
+		name := strings.ToLower(k.Name)
+		if k.Windowed() {
+			name = "rates of users"
+		}
+		assert.Contains(t, footer, name)
 	}
 }
 

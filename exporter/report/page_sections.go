@@ -28,6 +28,7 @@ type section struct {
 	ID, Title   string
 	Compared    bool // the figures have a previous value and a change
 	Figures     []figure
+	Remarks     []definition // tell the figures apart that seem to contradict each other
 	Chart       *chart
 	Stacked     bool // the chart is below the figures rather than next to them
 	Heatmap     *heatmap
@@ -55,7 +56,6 @@ type changeView struct {
 	Text      string
 	Direction string // "up", "down" or ""
 	Verdict   string // "better" or "worse" if the change is statistically significant, and "" otherwise
-	Untested  bool   // the KPI is a rate or a score that never gets a verdict
 }
 
 func newChangeView(row *Row, verdict string) changeView {
@@ -104,6 +104,9 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 			s.Heatmap = newHeatmap(b.traffic)
 		case first.Item == "":
 			s.Figures = append(s.Figures, b.figures(rows)...)
+			if k := b.kpiOf(first); k != nil && k.Remark != "" && !first.unknown() {
+				s.Remarks = append(s.Remarks, definition{first.KPI, k.Remark})
+			}
 		case !b.inTable(first, b.Tables):
 			s.Tables = append(s.Tables, b.listTable(rows))
 		}
@@ -179,13 +182,8 @@ func (b *pageBuilder) figures(rows []Row) []figure {
 		list[i] = figure{Name: row.KPI, Label: row.label(), Hint: rows[0].description, Sparkline: b.sparkline(row),
 			Value: FormatValue(row.Unit, row.Value), Previous: FormatValue(row.Unit, row.Previous),
 			Change: newChangeView(row, b.verdict(row))}
-		_, tested := b.lookUpVerdict(row)
-		list[i].Change.Untested = row.isRateOrScore() && !tested
 	}
 	list[0].ID = kpiAnchor(rows[0].KPI)
-	if k := b.kpiOf(&rows[0]); k != nil {
-		list[0].Note = k.Remark
-	}
 	if len(rows) == 1 && rows[0].unknown() {
 		list[0].Hint = ""
 		list[0].Note = rows[0].description
@@ -224,9 +222,8 @@ func (b *pageBuilder) notes() []string {
 	list := append(nonEmpty([]string{b.changeNote()}), b.Report.notes()...)
 	if _, missing := b.comparisonGap(); !missing && b.compared {
 		list = append(list, `A change is marked "better" or "worse" only if it is statistically significant, which is checked `+
-			`for rates, scores, waiting times and lost chats. `+
-			`"Significance unknown" means that the report cannot tell whether a change is due to chance, for `+
-			`example because both periods have many of the same users.`)
+			`for most rates, scores, waiting times and lost chats. It is not checked for rates of users, because both periods have many `+
+			`of the same users, or for the missed handover rate and the survey response rate.`)
 	}
 	if len(b.ChartSpans) > 1 {
 		list = append(list, fmt.Sprintf("Each bar or point in a chart represents one %s. Bars start at 0, whereas the axis of a line "+

@@ -50,23 +50,17 @@ type findings struct {
 
 type verdictID struct{ kpi, bot string }
 
-// verdict returns "better" or "worse" if the row's change is statistically significant, and "" otherwise.
+// verdict returns "better" or "worse" if the row's change is statistically significant, and "" otherwise. Only the rows of bots
+// and their totals are tested.
 func (r *Report) verdict(row *Row) string {
-	verdict, _ := r.lookUpVerdict(row)
-	return verdict
-}
-
-// lookUpVerdict is like verdict, but also reports whether the row is tested. Only the rows of bots and their totals are.
-func (r *Report) lookUpVerdict(row *Row) (verdict string, tested bool) {
 	id := verdictID{row.KPI, allBots}
 	switch {
 	case slices.Equal(r.By, []string{metric.Bot.Name}) && len(row.Group) > 0:
 		id.bot = row.Group[0]
 	case len(r.By) > 0:
-		return "", false
+		return ""
 	}
-	verdict, tested = r.findings.verdicts[id]
-	return verdict, tested
+	return r.findings.verdicts[id]
 }
 
 // significantChanges tests the KPIs of all bots. The evaluators have their own list, so that a change of many evaluators cannot
