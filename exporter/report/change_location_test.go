@@ -150,7 +150,7 @@ func TestTableShowsChangesAndMarksTheNamedRow(t *testing.T) {
 	for i, c := range tools.Rows[1].Cells {
 		got = append(got, tools.Columns[i].Name+" "+c.Text)
 	}
-	assert.Equal(t, []string{"Tool <orders>", "Calls 70", "Change ±0%", "Errors 30", "Error rate 42.9%", "Change +42.9\u202fpp"}, got)
+	assert.Equal(t, []string{"Tool <orders>", "Calls 70", "Calls change ±0%", "Errors 30", "Error rate 42.9%", "Error rate change +42.9\u202fpp"}, got)
 	assert.False(t, tools.Rows[0].Named)
 	assert.True(t, tools.Rows[1].Named)
 }

@@ -301,7 +301,8 @@ func TestSummaryFiguresAreCorrectInEachColumn(t *testing.T) {
 	r.Rows = nil // render only the summary
 	displayed := displayedRows(t, r)
 
-	botChanges := map[string][]string{"bank": {"-33%", "+533% in EUR"}, "shop": {"+11%", "+150% in EUR"}} // of chats and costs, on the page
+	// The page also has the changes of the chats, the containment rate and the costs.
+	botChanges := map[string][]string{"bank": {"-33%", "+25.0 pp", "+533% in EUR"}, "shop": {"+11%", "-20.0 pp worse", "+150% in EUR"}}
 	blocks := summaryTables(r)
 	require.Len(t, blocks, len(want))
 	for _, b := range blocks {
@@ -314,7 +315,7 @@ func TestSummaryFiguresAreCorrectInEachColumn(t *testing.T) {
 				wantNames = append(wantNames, line[0])
 				assertRow(t, displayed["table"], line[0], line[1:])
 				if changes := botChanges[line[0]]; changes != nil {
-					line = slices.Concat(line[:3], changes[:1], line[3:], changes[1:])
+					line = slices.Concat(line[:3], changes[:1], line[3:4], changes[1:2], line[4:], changes[2:])
 				}
 				assertRow(t, displayed["html"], line[0], line[1:])
 			}

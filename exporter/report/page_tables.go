@@ -2,9 +2,11 @@ package report
 
 import (
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
@@ -16,6 +18,7 @@ const (
 
 	maxNarrowColumns = 4 // see tableView.Width
 	maxWideColumns   = 6
+	maxUnbrokenWord  = 24 // characters
 )
 
 // tableView is the input of the template "table".
@@ -42,6 +45,17 @@ type cellView struct {
 	Value     string  // the number to sort by; empty if it is unknown
 	Previous  string  // the previous value, if the cell holds a change
 	Bar       float64 // the length of the bar, in percent of the cell's width
+}
+
+var upToSeparator = regexp.MustCompile(`[^/_]*[/_]+|[^/_]+`)
+
+// Pieces splits the text at the best places for a line break, if it has a word that would make the table too wide for a phone.
+// Otherwise, it returns nil, and no word is broken.
+func (c cellView) Pieces() []string {
+	if !slices.ContainsFunc(strings.Fields(c.Text), func(word string) bool { return utf8.RuneCountInString(word) > maxUnbrokenWord }) {
+		return nil
+	}
+	return upToSeparator.FindAllString(c.Text, -1)
 }
 
 // table returns the view of a table whose columns up to the index lastRanked hold values that readers compare between rows. The first
@@ -96,7 +110,11 @@ func (b *pageBuilder) table(t Table, lastRanked int) tableView {
 		v.Rows[o.Row].Cells[o.Column].Worse = true
 	}
 	for _, c := range t.changes {
-		v.addChangeColumn(c)
+		name := "Change"
+		if len(t.changes) > 1 {
+			name = c.column + " change"
+		}
+		v.addChangeColumn(name, c)
 	}
 	switch {
 	case len(v.Columns) > maxWideColumns:

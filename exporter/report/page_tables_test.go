@@ -84,3 +84,41 @@ func TestReasonForAnUnknownFigureIsAlwaysVisible(t *testing.T) {
 	assert.Equal(t, "Reason.", f.Note)
 	assert.Empty(t, f.Hint)
 }
+
+func TestColumnsOfATableHaveDifferentNames(t *testing.T) {
+	p := simulatedPage(t).page(nil)
+	tables := p.Overview.Tables
+	for _, s := range p.Sections {
+		tables = append(tables, s.Tables...)
+	}
+	for _, table := range tables {
+		var names []string
+		for _, column := range table.Columns {
+			assert.NotContains(t, names, column.Name, table.Title)
+			names = append(names, column.Name)
+		}
+	}
+}
+
+func TestTableOfBotsShowsTheChangeInContainment(t *testing.T) {
+	r := chartedReport(t, fixedSource{
+		"Chats":                     {"large": {1000, 1000}, "small": {10, 10}},
+		"Containment rate":          {"large": {0.8, 0.6}, "small": {0.8, 0.5}},
+		"cases of Containment rate": {"large": {1000, 1000}, "small": {10, 10}},
+	}, "2026-12-07", "2026-12-09", "bot")
+	bots := r.page(nil).Overview.Tables[0]
+	column := slices.Index(bots.Columns, TableColumn{Name: "Containment rate change"})
+	require.Positive(t, column)
+	assert.Equal(t, cellView{Text: "-20.0\u202fpp", Value: "-20", Previous: "80.0%", Worse: true}, bots.Rows[0].Cells[column])
+	assert.Equal(t, cellView{Text: "-30.0\u202fpp", Value: "-30", Previous: "80.0%"}, bots.Rows[1].Cells[column])
+}
+
+func TestOnlyVeryLongWordsMayBeBroken(t *testing.T) {
+	for text, want := range map[string][]string{
+		"appointment_booked":                    nil,
+		"Talk to an operator about my order":    nil,
+		"https://shop.example/account/my_order": {"https://", "shop.example/", "account/", "my_", "order"},
+	} {
+		assert.Equal(t, want, cellView{Text: text}.Pieces(), text)
+	}
+}

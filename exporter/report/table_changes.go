@@ -13,6 +13,7 @@ import (
 type columnChange struct {
 	column string // the name of the column
 	rows   []Row  // the value and the previous value, for each row of the table
+	worse  []int  // the indexes of the rows that got significantly worse
 }
 
 // previousTableSpan is the index of the previous period in the spans of Query.Tables.
@@ -46,11 +47,11 @@ func (b *builder) columnChanges(g *grid, firstKPI int) (list []columnChange) {
 	return list
 }
 
-// botChanges returns the changes of the chats and the costs in a table of bots.
+// botChanges returns the changes of the chats, the containment rate and the costs in a table of bots.
 func (r *Report) botChanges(t *Table) (list []columnChange) {
 	for i := range r.perBot {
 		k := &r.perBot[i]
-		if k.Name != collectors.Chats.Name && k.Unit != collectors.UnitMoney {
+		if k.Name != collectors.Chats.Name && k.Name != collectors.Containment.Name && k.Unit != collectors.UnitMoney {
 			continue
 		}
 		c := columnChange{column: botColumnName(k.Name)}
@@ -62,6 +63,9 @@ func (r *Report) botChanges(t *Table) (list []columnChange) {
 					largest = *row
 				}
 			}
+			if r.findings.verdicts[verdictID{k.Name, cells[0].Text}] == "worse" {
+				c.worse = append(c.worse, len(c.rows))
+			}
 			c.rows = append(c.rows, largest)
 		}
 		list = append(list, c)
@@ -70,16 +74,17 @@ func (r *Report) botChanges(t *Table) (list []columnChange) {
 }
 
 // addChangeColumn inserts a column after the column that changed, unless no change is known.
-func (v *tableView) addChangeColumn(c columnChange) {
+func (v *tableView) addChangeColumn(name string, c columnChange) {
 	after := slices.IndexFunc(v.Columns, func(column TableColumn) bool { return column.Name == c.column })
 	if after < 0 || !slices.ContainsFunc(c.rows, func(row Row) bool { return row.change() != "" }) {
 		return
 	}
-	column := TableColumn{Name: "Change", IsMinor: c.rows[0].Unit == collectors.UnitCount}
+	column := TableColumn{Name: name, IsMinor: c.rows[0].Unit == collectors.UnitCount}
 	v.Columns = slices.Insert(slices.Clone(v.Columns), after+1, column)
 	for i := range v.Rows {
 		row := &c.rows[i]
 		change := cellView{Text: row.change(), Value: formatPlain(row.difference().amount), Previous: FormatValue(row.Unit, row.Previous)}
+		change.Worse = slices.Contains(c.worse, i)
 		if change.Text != "" && row.Item != "" {
 			change.Text += " in " + row.Item
 		}
