@@ -147,7 +147,7 @@ func TestIncidentLinksToItsOwnDays(t *testing.T) {
 
 	assert.Contains(t, b.urlOfLocation(&c), "bot=shop&channel=web&from=2026-03-11&to=2026-03-12#")
 	page := render(t, func(w io.Writer) error { return r.Page(w, controls) })
-	assert.Equal(t, 1, strings.Count(page, `<a href="report?bot=shop&amp;from=2026-03-11&amp;to=2026-03-12">shop from 11 to 12 March</a>`))
+	assert.Equal(t, 1, strings.Count(page, `href="report?bot=shop&amp;from=2026-03-11&amp;to=2026-03-12">shop from 11 to 12 March</a>`))
 }
 
 func TestChartOfABotMarksOnlyItsOwnReleases(t *testing.T) {

@@ -16,7 +16,7 @@ func TestServedPageHasTheControlsOfItsSelection(t *testing.T) {
 		Channels: []string{"web"}, Now: pageNow}
 	r := chartedReport(t, fixedSource{"Chats": {"bank": {1, 2}}}, c.From, c.To)
 	page := render(t, func(w io.Writer) error { return r.Page(w, c) })
-	golden.File(t, "testdata/controls.html", regexp.MustCompile(`(?s)<body>.*</header>|<body>.*</form>`).FindString(page)+"\n")
+	golden.File(t, "testdata/controls.html", regexp.MustCompile(`(?s)<body>.*</form>`).FindString(page)+"\n")
 	const period = `from=now-1w%2Fw&amp;to=2026-12-13"[^>]*>`
 	for _, link := range []string{
 		"shop&amp;channel=sms&amp;format=csv&amp;" + period + "[^<]*CSV", "shop&amp;channel=sms&amp;format=json&amp;" + period + "[^<]*JSON",
