@@ -45,7 +45,7 @@ func TestStepWithFewChatsIsDrawnWithItsNeighbors(t *testing.T) {
 		"nor does a chat with many calls":  {6, []hourOfChats{{10, 1}, {1, 1}, {9, 0}}, []float64{0.1, 0.1, 0}},
 		"an outage keeps its height":       {1, []hourOfChats{{10, 1}, {5, 5}, {10, 0}}, []float64{0.1, 1, 0}},
 		"so does an outage of many calls":  {30, []hourOfChats{{10, 1}, {2, 2}, {10, 0}}, []float64{0.1, 1, 0}},
-		"a small bot's outage is visible":  {1, []hourOfChats{{3, 0}, {2, 0}, {4, 4}, {2, 0}, {3, 0}}, []float64{0, 4.0 / 9, 0.5, 4.0 / 9, 0}},
+		"a small bot's outage is visible":  {1, []hourOfChats{{9, 0}, {3, 0}, {4, 4}, {3, 0}, {9, 0}}, []float64{0, 0.25, 0.4, 0.25, 0}},
 		"a first trial has a chart":        {1, []hourOfChats{{1, 1}, {3, 0}}, []float64{0.25, 0.25}},
 		"an hour without chats stays open": {1, []hourOfChats{{1, 1}, {}, {4, 0}}, []float64{0.2, nan, 0.2}},
 	} {
@@ -66,7 +66,22 @@ func TestAveragedStepIsMarkedAndKeepsItsOwnValue(t *testing.T) {
 	assert.Equal(t, "Mon 2 Mar 2026, 01:00: 100.0% (few cases, drawn as 10.0%)", c.Steps[1].Tooltip)
 	assert.True(t, c.Steps[1].Incomplete)
 	assert.False(t, c.Steps[2].Incomplete)
-	assert.Equal(t, "10%", c.Values[len(c.Values)-1].Text, "the top of the axis")
+}
+
+func TestAxisOfARateCoversSeveralChats(t *testing.T) {
+	for name, c := range map[string]struct {
+		hours       []hourOfChats
+		bottom, top string
+	}{
+		"a single error":   {[]hourOfChats{{50, 0}, {50, 1}, {50, 0}}, "0%", "10%"},
+		"a single success": {[]hourOfChats{{50, 50}, {50, 49}, {50, 50}}, "90%", "100%"},
+		"an outage":        {[]hourOfChats{{50, 0}, {50, 30}, {50, 0}}, "0%", "60%"},
+		"a first trial":    {[]hourOfChats{{1, 1}, {3, 0}}, "0%", "100%"},
+	} {
+		r, rows := toolErrorRows(t, 1, c.hours...)
+		ticks := r.chart(&rows[0]).Values
+		assert.Equal(t, []string{c.bottom, c.top}, []string{ticks[0].Text, ticks[len(ticks)-1].Text}, name)
+	}
 }
 
 func TestEachQuotientOfThePageKnowsItsCases(t *testing.T) {

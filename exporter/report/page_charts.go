@@ -101,6 +101,9 @@ func (r *Report) chart(row *Row) *chart {
 		lowest = min(lowest, row.Previous)
 		highest = max(highest, row.Previous)
 	}
+	if row.Unit == collectors.UnitRatio {
+		lowest, highest = row.sample.axisOfRate(lowest, highest)
+	}
 	ticks := axisTicks(row.Unit, lowest, highest)
 	y := func(v float64) float64 {
 		return roundToTenth(plotBottom - (plotBottom-plotTop)*(v-ticks[0])/(ticks[len(ticks)-1]-ticks[0]))
