@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
@@ -35,6 +36,17 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 	const link = `.changes.worse a[href*="bot=shop"][href$="#chart-tool-error-rate"]`
 	why := eval[string](b, `[...document.querySelectorAll(".commands p")].
 		find((p) => p.textContent.startsWith("shop: Tool error rate")).querySelector("code").textContent`)
+	incidents := b.texts(".changes.worse .incident")
+	require.Len(t, incidents, 2, "the bad release and the outage")
+	assert.Regexp(t, `^shop from .* Release on \d+ \w+, 20:00$`, incidents[0])
+	b.load(b.click(".incident a", ""))
+	assert.Equal(t, "shop", b.field("bot"))
+	lastDay, err := time.Parse(time.DateOnly, b.field("to"))
+	require.NoError(t, err)
+	assert.Equal(t, time.Sunday, lastDay.Weekday(), "the day of the rollback")
+	assert.Less(t, b.field("from"), b.field("to"))
+
+	b.load(chromedp.Navigate(demo.URL() + "/report"))
 	b.load(b.click(".location a", "tool orders"))
 	assert.Equal(t, []string{"orders"}, b.texts(".named:target th"))
 	b.load(chromedp.Navigate(demo.URL() + "/report"))

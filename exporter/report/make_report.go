@@ -22,7 +22,7 @@ type Report struct {
 
 	Tables   []Table         // breakdowns in catalog order; see Options.Detailed
 	Heatmap  *[7][24]float64 // messages by weekday (Monday first) and hour; nil if unknown
-	Releases []Release       // releases in the period, oldest first, if the source knows them
+	Releases []Release       // releases in the period and the day before, oldest first, if the source knows them
 
 	Bots, Channels []string // all that the source has, regardless of the filter
 

@@ -179,13 +179,14 @@ func (r *Report) releaseName(release Release) string {
 	return release.Bot + " on " + release.At.In(r.Period.From.Location()).Format(momentLayout)
 }
 
-// releaseLegend names the latest releases. It returns "" if there were none.
+// releaseLegend names the latest releases in the period. It returns "" if there were none.
 func (r *Report) releaseLegend() string {
+	releases := slices.DeleteFunc(slices.Clone(r.Releases), func(release Release) bool { return release.At.Before(r.Period.From) })
 	var names []string
-	for _, release := range r.Releases[max(0, len(r.Releases)-maxLegendReleases):] {
+	for _, release := range releases[max(0, len(releases)-maxLegendReleases):] {
 		names = append(names, "Release of "+r.releaseName(release)+".")
 	}
-	return strings.TrimSpace(strings.Join(names, " ") + " " + truncationNote("latest releases", len(names), len(r.Releases)))
+	return strings.TrimSpace(strings.Join(names, " ") + " " + truncationNote("latest releases", len(names), len(releases)))
 }
 
 // isIncomplete reports whether the period or the data covers only a part of the step with index i.

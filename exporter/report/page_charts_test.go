@@ -113,6 +113,6 @@ func TestLegendNamesTheLatestFiveReleases(t *testing.T) {
 
 func TestOverviewExplainsTheReleaseMarks(t *testing.T) {
 	r := chartedWeek(&Result{})
-	r.Releases = []Release{{"shop", inDecember(15)}}
+	r.Releases = []Release{{"before the period", inDecember(13.9)}, {"shop", inDecember(15)}}
 	require.Equal(t, "Release of shop on 15 December 2026, 00:00.", newPageBuilder(r, nil).overview().Releases)
 }

@@ -3,11 +3,7 @@ package report
 import (
 	"fmt"
 	"slices"
-	"time"
 )
-
-// releaseLead is how long before the first step of an incident a release can be, and still be named with it.
-const releaseLead = 24 * time.Hour
 
 // episode holds the changes of one bot that happened at about the same time, which are probably effects of one incident.
 type episode struct {

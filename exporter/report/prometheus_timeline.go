@@ -19,20 +19,19 @@ func timelineStep(s timetext.TimeRange) time.Duration {
 	return (s.Length()/maxSteps/unit + 1) * unit
 }
 
-// releases finds the releases in the period and stores them in the given Result. A release is dated
+// releases finds the releases that q asks for and stores them in the given Result. A release is dated
 // to the end of the step in which Prometheus first saw it.
 func (p *Prometheus) releases(ctx context.Context, writer QueryWriter, q *Query, result *Result) error {
 	if len(q.Releases.Series) == 0 {
 		return nil
 	}
-	period := result.sampledPart(q.Period)
-	step := timelineStep(period)
+	step := timelineStep(result.sampledPart(q.Period))
 	// The windows overlap, so that none misses an increase between its last sample and the next window.
 	text, err := writer.Report(collectors.Number("Releases", "", q.Releases), 2*step, "", metric.Bot)
 	if err != nil {
 		return err
 	}
-	found, err := p.positiveSpans(ctx, text, period, step)
+	found, err := p.positiveSpans(ctx, text, result.sampledPart(q.releaseSpan()), step)
 	for id, spans := range found {
 		for _, s := range spans {
 			result.addRelease(q, id.bot, s.From.Add(step))

@@ -8,12 +8,21 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // Release is the deployment of a new version of a bot.
 type Release struct {
 	Bot string
 	At  time.Time
+}
+
+// releaseLead is how long before the first step of an incident a release can be, and still be named with it.
+const releaseLead = 24 * time.Hour
+
+// releaseSpan returns the time whose releases a report needs. An incident can begin in the first step of the period.
+func (q *Query) releaseSpan() timetext.TimeRange {
+	return timetext.TimeRange{From: q.Period.From.Add(-releaseLead), To: q.Period.To}
 }
 
 // releaseCount returns the series that count releases, or an empty Count if no module has them.
@@ -28,8 +37,9 @@ func releaseCount(catalog []*collectors.Module) (c collectors.Count) {
 // affects all channels of a bot.
 func (result *Result) addRelease(q *Query, bot string, at time.Time) {
 	botMatches := q.Filter.Bot == "" || q.Filter.Bot == bot
-	inPeriod := !at.Before(q.Period.From) && at.Before(q.Period.To)
-	if len(q.Releases.Series) == 0 || !botMatches || !inPeriod {
+	span := q.releaseSpan()
+	inSpan := !at.Before(span.From) && at.Before(span.To)
+	if len(q.Releases.Series) == 0 || !botMatches || !inSpan {
 		return
 	}
 	isSame := func(r Release) bool { return r.Bot == bot && at.Sub(r.At).Abs() < history.ReleaseGap }

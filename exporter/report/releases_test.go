@@ -10,7 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
-func TestReleasesAreLimitedToThePeriodAndTheChannel(t *testing.T) {
+func TestReleasesAreLimitedToThePeriodTheDayBeforeAndTheChannel(t *testing.T) {
 	r := weekReport(&Result{Pairs: []Pair{{"shop", "web"}, {"bank", "web"}, {"phone", "voice"}}})
 	r.filter.Channel = "web"
 	q := &Query{Period: decemberRange(14, 21)}
@@ -19,11 +19,11 @@ func TestReleasesAreLimitedToThePeriodAndTheChannel(t *testing.T) {
 	at := inDecember(15)
 	for _, release := range []Release{
 		{"shop", at}, {"bank", at}, {"phone", at}, {"shop", at.Add(-9 * time.Minute)}, {"shop", at.Add(10 * time.Minute)},
-		{"shop", inDecember(14)}, {"shop", inDecember(13.9)}, {"shop", inDecember(21)},
+		{"shop", inDecember(13)}, {"shop", inDecember(12.9)}, {"shop", inDecember(21)},
 	} {
 		r.result.addRelease(q, release.Bot, release.At)
 	}
-	require.Equal(t, []Release{{"shop", inDecember(14)}, {"bank", at}, {"shop", at}, {"shop", at.Add(10 * time.Minute)}}, r.releases())
+	require.Equal(t, []Release{{"shop", inDecember(13)}, {"bank", at}, {"shop", at}, {"shop", at.Add(10 * time.Minute)}}, r.releases())
 	for bot := range 201 {
 		r.result.addRelease(q, strconv.Itoa(bot), at)
 	}

@@ -96,7 +96,7 @@ type Result struct {
 	Tables         *Result              // result for Query.Tables
 	Events         *Result              // result for Query.Events
 	Channels       *Result              // result for Query.Channels
-	Releases       []Release            // releases in the period
+	Releases       []Release            // releases in Query.releaseSpan
 	RulesEvaluated bool                 // alerting rules were evaluated during the period
 	Alerts         []Alert              // alerts that fired during the period, longest first
 	// BadlyRated has one element for each span that is not for charts; nil if the source cannot link ratings to chats.

@@ -141,7 +141,7 @@ func TestReleasesOfThePeriodAreListedOnce(t *testing.T) {
 	var l chatLog
 	release := event.Event{Kind: event.Custom, Key: "release"}
 	next := logStart.AddDate(0, 0, 1)
-	l.exchange(logStart, "shop", "u", release)
+	l.exchange(logStart.AddDate(0, 0, -1), "shop", "u", release) // more than a day before the period
 	l.exchange(next, "shop", "u", release)
 	l.exchange(next.Add(time.Minute), "shop", "u", release) // from a second replica
 	l.exchange(next.Add(time.Hour), "bank", "u", release)
