@@ -53,15 +53,17 @@ func (s chartSample) isSmall(i int) bool {
 	return s.cases != nil && s.cases[i] > 0 && s.cases[i] < s.enough
 }
 
+// steady returns the number of cases among which one chat makes a difference of only about a tenth.
+func (s chartSample) steady() float64 { return 2 * s.enough }
+
 // drawn returns the value to draw for the step with index i. A small step gets the average of itself and as many steps on
-// both sides as it takes to have twice the cases that are enough, so that the night does not vary more than the day. Leaving the
-// step out instead would empty the chart of a small bot.
+// both sides as it takes to be steady. Leaving the step out instead would empty the chart of a small bot.
 func (s chartSample) drawn(values []float64, i int) float64 {
 	if !s.isSmall(i) || !isKnown(values[i]) {
 		return values[i]
 	}
 	total := observation{sum: values[i] * s.cases[i], cases: s.cases[i]}
-	for distance := 1; distance < len(values) && total.cases < 2*s.enough; distance++ {
+	for distance := 1; distance < len(values) && total.cases < s.steady(); distance++ {
 		for _, step := range []int{i - distance, i + distance} {
 			if step >= 0 && step < len(values) && isKnown(values[step]*s.cases[step]) {
 				total = total.plus(observation{sum: values[step] * s.cases[step], cases: s.cases[step]})
@@ -71,7 +73,7 @@ func (s chartSample) drawn(values []float64, i int) float64 {
 	return toBillionths(total.value()) // Rounding errors must not make a constant value look like a trend.
 }
 
-// axisOfRate widens the range of a rate's axis, so that one chat in an average step moves the line by only a fraction of it.
+// axisOfRate widens the range of a rate's axis, so that one chat in an average step moves the line by at most a tenth of it.
 // Otherwise, a single error on a calm day would reach the top.
 func (s chartSample) axisOfRate(lowest, highest float64) (bottom, top float64) {
 	var cases, steps float64
@@ -81,7 +83,7 @@ func (s chartSample) axisOfRate(lowest, highest float64) (bottom, top float64) {
 			steps++
 		}
 	}
-	minRange := zeroIfUnknown(s.enough * steps / cases)
+	minRange := zeroIfUnknown(s.steady() * steps / cases)
 	top = max(highest, min(lowest+minRange, 1))
 	bottom = min(lowest, max(top-minRange, 0))
 	return bottom, top

@@ -73,8 +73,8 @@ func TestAxisOfARateCoversSeveralChats(t *testing.T) {
 		hours       []hourOfChats
 		bottom, top string
 	}{
-		"a single error":   {[]hourOfChats{{50, 0}, {50, 1}, {50, 0}}, "0%", "10%"},
-		"a single success": {[]hourOfChats{{50, 50}, {50, 49}, {50, 50}}, "90%", "100%"},
+		"a single error":   {[]hourOfChats{{50, 0}, {50, 1}, {50, 0}}, "0%", "20%"},
+		"a single success": {[]hourOfChats{{50, 50}, {50, 49}, {50, 50}}, "80%", "100%"},
 		"an outage":        {[]hourOfChats{{50, 0}, {50, 30}, {50, 0}}, "0%", "60%"},
 		"a first trial":    {[]hourOfChats{{1, 1}, {3, 0}}, "0%", "100%"},
 	} {

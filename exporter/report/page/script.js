@@ -23,14 +23,13 @@ function currentSection() {
   if (!pinned) {
     return location.hash; // A message has no sections, so it passes on the section of the report before it.
   }
-  const barBottom = pinned.getBoundingClientRect().bottom;
   // The last sections cannot scroll up to the bar, so a section that a link has opened comes first while its start is in view.
   const linked = document.querySelector(":target")?.closest(".module[id]");
   const linkedTop = linked?.getBoundingClientRect().top;
   if (linkedTop >= 0 && linkedTop < window.innerHeight) {
     return "#" + linked.id;
   }
-  const line = barBottom + (window.innerHeight - barBottom) / 4;
+  const line = window.innerHeight / 3;
   const section = [...document.querySelectorAll(".module[id]")].findLast((s) => s.getBoundingClientRect().top < line);
   return section ? "#" + section.id : "";
 }
