@@ -84,6 +84,11 @@ func TestAxisOfARateCoversSeveralChats(t *testing.T) {
 	}
 }
 
+func TestSingleErrorHardlyMovesASparkline(t *testing.T) {
+	r, rows := toolErrorRows(t, 1, hourOfChats{50, 0}, hourOfChats{50, 1}, hourOfChats{50, 0})
+	assert.Regexp(t, `^M0 10.8h0L\d+ 9.2L\d+ 10.8$`, r.sparkline(&rows[0]).Path)
+}
+
 func TestEachQuotientOfThePageKnowsItsCases(t *testing.T) {
 	r := simulatedPage(t)
 	quotients := 0

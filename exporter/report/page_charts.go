@@ -303,6 +303,10 @@ func (r *Report) sparkline(row *Row) *sparkline {
 	var path strings.Builder
 	var lines []string
 	height := max(highest-lowest, minRelativeRange*math.Abs(highest))
+	if row.Unit == collectors.UnitRatio {
+		bottom, top := row.sample.axisOfRate(lowest, highest)
+		height = max(height, top-bottom)
+	}
 	for i, v := range values {
 		lines = append(lines, r.stepText(row, i, v))
 		if !isKnown(v) {
