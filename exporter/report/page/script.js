@@ -29,7 +29,8 @@ function currentSection() {
   if (linkedTop >= 0 && linkedTop < window.innerHeight) {
     return "#" + linked.id;
   }
-  const line = window.innerHeight / 3;
+  const isAtEnd = window.scrollY > 0 && window.scrollY + window.innerHeight >= document.documentElement.scrollHeight - 1;
+  const line = isAtEnd ? window.innerHeight : window.innerHeight / 3;
   const section = [...document.querySelectorAll(".module[id]")].findLast((s) => s.getBoundingClientRect().top < line);
   return section ? "#" + section.id : "";
 }
