@@ -50,7 +50,7 @@ func (b *builder) chartSample(c cell, group string) (s chartSample) {
 
 // isSmall reports whether the step with index i has too few cases to be drawn with its own value.
 func (s chartSample) isSmall(i int) bool {
-	return s.cases != nil && s.cases[i] > 0 && s.cases[i] < s.enough
+	return i < len(s.cases) && s.cases[i] > 0 && s.cases[i] < s.enough
 }
 
 // steady returns the number of cases among which one chat makes a difference of only about a tenth.
