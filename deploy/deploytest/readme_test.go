@@ -135,8 +135,6 @@ func TestREADMEShowsItsEventInTheReportEveryTime(t *testing.T) {
 	blocks := readREADMEBlocks(t)
 	report := inREADME(t, `<(.*)> now shows one user and one chat`)[0]
 	script := readerClone(t) + blocks.startEmbedded + blocks.sendEvent + awaitUserMessage
-	// A report ends at the last full second.
-	script += `sent=$(date +%s); until [ "$(date +%s)" -gt "$sent" ]; do sleep 0.1; done` + "\n"
 	script += "curl -fsS " + report + "\n" + printStatusPage + stopExporter(t)
 	times := 30
 	if testing.Short() {

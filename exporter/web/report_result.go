@@ -70,7 +70,8 @@ func (r *Reporter) calculate(ctx context.Context, j *reportJob, e Engine) (resul
 }
 
 func (r *Reporter) make(ctx context.Context, s selection, j *reportJob) (*report.Report, error) {
-	period, err := report.ParsePeriod(s.from, s.to, time.Now(), r.cfg.Zone)
+	endOfSecond := time.Now().Add(time.Second) // periods end at a full second, and must include the latest event
+	period, err := report.ParsePeriod(s.from, s.to, endOfSecond, r.cfg.Zone)
 	if err != nil { // The request was valid, so the period has become empty, as "today" is at midnight.
 		return nil, fmt.Errorf("%w: %w", report.ErrNoData, err)
 	}
