@@ -39,7 +39,8 @@ func chatsModule() module {
 func (b *board) containmentTrend() *panel {
 	notAbandoned := promql.Number(1).Sub(b.ratePeaks(collectors.AbandonedChats))
 	return b.rateTrendOver(collectors.Containment, wholeDays).withShortWindow(latestPoint, collectors.Containment, second).
-		withPeaks("not abandoned, "+peakLine, "the percentage of chats that were not abandoned", notAbandoned).noValue(noClosedChats)
+		withPeaks("not abandoned, "+peakLine, "the percentage of chats that were not abandoned", overWholeDays, notAbandoned).
+		noValue(noClosedChats)
 }
 
 // repeatContactRate shows the share of contained chats (those that the bot handled without a human)

@@ -34,7 +34,10 @@ func handoverModule() module {
 }
 
 func (b *board) handoverTrend() *panel {
-	return b.rateTrend(collectors.ChatsHandoverRate).withUsual(b.usual(collectors.HandoverBaseline)).noValue(noStartedChats)
+	k, baseline := collectors.ChatsHandoverRate, collectors.HandoverBaseline
+	// Compared with the whole day, the opening hours of a help desk would be a peak every day.
+	peaks := b.ratePeaksBeyond(k, b.usualOver(baseline, peakWindow))
+	return b.rateTrendOver(k, smoothing).withPeaks(peakLine, "the rate", "usual", peaks).withUsual(b.usual(baseline)).noValue(noStartedChats)
 }
 
 // longestWaitChart charts the wait of the user who has been waiting longest.

@@ -64,3 +64,24 @@ func TestOverviewShowsKPIsAlertsAndTwoTrendsOnTheFirstScreen(t *testing.T) {
 		})
 	}
 }
+
+// The help desk takes 80% of the chats from 08:00 to 18:00. In one night, the bot hands over all chats for an hour.
+func TestOpeningHoursOfAHelpDeskAreNoPeak(t *testing.T) {
+	usual := func(hour int) float64 {
+		if hour%24 >= 8 && hour%24 < 18 {
+			return 48
+		}
+		return 0
+	}
+	outage := onlyIn(5*24+2, 60)
+	chats := hourlyCounter(func(int) float64 { return 60 })
+	var h promtest.History
+	h.Load(t, 10*time.Minute, `bot_chats_started_total`+chats)
+	h.Load(t, 10*time.Minute, `bot_handover_chats_total`+hourlyCounter(func(i int) float64 { return usual(i) + outage(i) }))
+	h.Load(t, 10*time.Minute, `bot_baseline_observations_total{kpi="handover"}`+chats)
+	h.Load(t, 10*time.Minute, `bot_baseline_expected_total{kpi="handover"}`+hourlyCounter(usual))
+	chart := findPanel(t, allDashboards(t), "bot-handover", "Chat handover rate over time")
+	peaks := chartLines(t, chart, h, 7*day, time.Unix(0, 0).Add(9*day), ".*")[peakLine]
+	require.NotEmpty(t, peaks)
+	assert.LessOrEqual(t, len(peaks), 2, "only two windows include the outage")
+}

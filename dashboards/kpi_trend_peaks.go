@@ -21,20 +21,27 @@ const peakLine = "worst " + string(peakWindow)
 
 // ratePeaks returns a ratio over the short window, where it is much worse than over the whole day.
 func (b *board) ratePeaks(k collectors.KPI) promql.Expr {
+	return b.ratePeaksBeyond(k, b.scope.KPI(k, b.sampled(wholeDays), ""))
+}
+
+// ratePeaksBeyond returns a ratio over the short window, where it is much worse than a reference.
+func (b *board) ratePeaksBeyond(k collectors.KPI, reference promql.Expr) promql.Expr {
 	s := b.scope
-	daily := s.KPI(k, b.sampled(wholeDays), "")
 	s.MinCount = minSampleSize
 	brief := s.KPI(k, b.sampled(peakWindow), "")
 	if k.LowIsBad {
-		return brief.Compare("<", daily.Sub(promql.Number(peakMargin)))
+		return brief.Compare("<", reference.Sub(promql.Number(peakMargin)))
 	}
-	return brief.Compare(">", daily.Add(promql.Number(peakMargin)))
+	return brief.Compare(">", reference.Add(promql.Number(peakMargin)))
 }
 
-// withPeaks adds a series of peaks from [board.ratePeaks]. The description calls their value by the given noun.
-func (p *panel) withPeaks(name, noun string, peaks promql.Expr) *panel {
-	*p.Description += fmt.Sprintf("\n\nOrange points show %s over only %s, where that is at least %v percentage points worse than over %s.",
-		noun, peakWindow, 100*peakMargin, wholeDays)
+// overWholeDays describes the reference of [board.ratePeaks].
+const overWholeDays = "over " + string(wholeDays)
+
+// withPeaks adds a series of peaks. The description calls their value and their reference by the given words.
+func (p *panel) withPeaks(name, noun, reference string, peaks promql.Expr) *panel {
+	*p.Description += fmt.Sprintf("\n\nOrange points show %s over only %s, where that is at least %v percentage points worse than %s.",
+		noun, peakWindow, 100*peakMargin, reference)
 	return p.series(name, peaks, peakStyle()...)
 }
 

@@ -81,8 +81,12 @@ func (b *board) trailing(k collectors.KPI, w, ago promql.Window, by ...metric.La
 
 // usual returns the value that a baseline expected in the window under "Smoothing".
 func (b *board) usual(baseline *collectors.Baseline, by ...metric.Label) promql.Expr {
+	return b.usualOver(baseline, smoothing, by...)
+}
+
+func (b *board) usualOver(baseline *collectors.Baseline, w promql.Window, by ...metric.Label) promql.Expr {
 	sum := func(d *metric.Def) promql.Expr {
-		return b.of(d).Is(collectors.BaselineKPI, baseline.Name).In(b.sampled(smoothing), by...)
+		return b.of(d).Is(collectors.BaselineKPI, baseline.Name).In(b.sampled(w), by...)
 	}
 	return sum(collectors.BaselineExpected).Per(sum(collectors.BaselineObservations))
 }
@@ -125,7 +129,7 @@ func (b *board) kpiTrend(title, description, legend string, k collectors.KPI, w 
 
 // rateTrend charts a ratio with its threshold and its peaks.
 func (b *board) rateTrend(k collectors.KPI) *panel {
-	return b.rateTrendOver(k, smoothing).withPeaks(peakLine, "the rate", b.ratePeaks(k))
+	return b.rateTrendOver(k, smoothing).withPeaks(peakLine, "the rate", overWholeDays, b.ratePeaks(k))
 }
 
 // rateTrendOver charts a ratio over a trailing window, with its threshold.
