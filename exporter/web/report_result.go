@@ -70,8 +70,9 @@ func (r *Reporter) calculate(ctx context.Context, j *reportJob, e Engine) (resul
 }
 
 func (r *Reporter) make(ctx context.Context, s selection, j *reportJob) (*report.Report, error) {
-	endOfSecond := time.Now().Add(time.Second) // periods end at a full second, and must include the latest event
-	period, err := report.ParsePeriod(s.from, s.to, endOfSecond, r.cfg.Zone)
+	// A period ends at a full second. Round up, so that it includes the latest event.
+	now := time.Now().Add(time.Second - time.Nanosecond)
+	period, err := report.ParsePeriod(s.from, s.to, now, r.cfg.Zone)
 	if err != nil { // The request was valid, so the period has become empty, as "today" is at midnight.
 		return nil, fmt.Errorf("%w: %w", report.ErrNoData, err)
 	}
