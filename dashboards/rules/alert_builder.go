@@ -60,7 +60,9 @@ func (b *builder) add(specs ...alertSpec) {
 		if spec.addRules == nil { // the alert has been removed
 			continue
 		}
-		for _, sel := range b.selections(spec) {
+		selections := b.selections(spec)
+		for i := range selections {
+			sel := selections[i]
 			if err := checkSettings(sel.settings); err != nil {
 				b.errs = append(b.errs, fmt.Errorf("%salerts.%s.%w", sel.path, spec.key, err))
 				continue
