@@ -80,7 +80,7 @@ func (s *incidentSearch) counterpart(step int) observation {
 // unlessOutlier returns the observation of an earlier span. If an incident affected the span, it returns the usual value instead.
 func (s *incidentSearch) unlessOutlier(span int) observation {
 	o := s.spans[span]
-	if s.usual.cases == 0 || !s.hasOutlierIn(s.timeline.spans[span]) {
+	if s.usual.cases == 0 || !s.hasOutlierIn(s.timeline.spans[span]) || s.isDistorted() {
 		return o
 	}
 	mayBeDailyRhythm := s.isTraffic() || s.factor(o, s.usual) < maxWeeklyFactor
@@ -90,6 +90,8 @@ func (s *incidentSearch) unlessOutlier(span int) observation {
 	}
 	return s.usual.scaledTo(o.cases)
 }
+
+func (s *incidentSearch) isDistorted() bool { return isDistortedIn(s.timeline.step, s.kpi.Name) }
 
 // compareStep returns by how much a step of an incident is worse than usual, both as a stabilized difference and in standard
 // deviations. Both are NaN if the step has too little data, as it may have at night.
@@ -165,7 +167,7 @@ func (s *incidentSearch) test(steps stepRange) incident {
 		}
 	}
 	fromSameTimes := s.direction * s.rise(found.now, sameTimes)
-	if s.isTraffic() {
+	if s.isTraffic() || s.isDistorted() {
 		if !s.matters(found.now, sameTimes) {
 			return incident{}
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -84,6 +85,12 @@ func (t *timeline) isDay(span int) bool {
 		return t.step == Day
 	}
 	return t.earlierStep == Day
+}
+
+// isDistortedIn reports whether steps are too short for the KPI with the given name. Escalated chats can close hours later than
+// others, so the containment rate of an hour shows an escalation late, and looks bad whenever the traffic falls.
+func isDistortedIn(step Step, kpi string) bool {
+	return kpi == collectors.Containment.Name && clockSteps[step] != 0
 }
 
 // stepRange is a range of consecutive steps of a timeline, which excludes the step end.

@@ -23,7 +23,7 @@ type changeList struct {
 // changeEntry is a line of an incidentView.
 type changeEntry struct {
 	Name, When      string
-	IsShorter       bool // the change lasted much less long than its incident, so the line shows its own time
+	HasOwnTime      bool // the time differs clearly from the incident's, so the line shows it
 	Value, Previous string
 	Change          changeView
 	URL             string // where the page has more about the change; may be empty
@@ -59,7 +59,7 @@ func (b *pageBuilder) changeLists(s *summary) (lists []changeList) {
 
 func (b *pageBuilder) changeList(title, verdict string, group changeGroup) changeList {
 	list := changeList{Title: title, Verdict: verdict, Note: group.note}
-	for _, e := range episodes(group.changes) {
+	for _, e := range b.timeline.episodes(group.changes) {
 		v := b.incidentView(e, verdict)
 		list.Incidents = append(list.Incidents, v)
 		list.HasCommands = list.HasCommands || slices.ContainsFunc(v.Entries, func(entry changeEntry) bool { return entry.Command != "" })
@@ -68,7 +68,7 @@ func (b *pageBuilder) changeList(title, verdict string, group changeGroup) chang
 }
 
 func (b *pageBuilder) changeEntry(c *change, verdict string) changeEntry {
-	entry := changeEntry{Name: c.subject(), When: c.when, Change: newChangeView(&c.Row, verdict)}
+	entry := changeEntry{Name: c.subject(), Change: newChangeView(&c.Row, verdict)}
 	entry.Value = FormatValue(c.Unit, c.Value)
 	entry.Previous = FormatValue(c.Unit, c.Previous)
 	switch verdict {

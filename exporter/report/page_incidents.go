@@ -3,29 +3,54 @@ package report
 import (
 	"fmt"
 	"slices"
+	"time"
 )
 
 // episode holds the changes of one bot that happened at about the same time, which are probably effects of one incident.
 type episode struct {
 	changes []*change // the most significant first
-	steps   stepRange // covers all changes
+	lead    *change   // the first change, or the change that it follows
+	steps   stepRange // covers the changes that do not follow another
 }
 
-// episodes groups the changes, and keeps their order otherwise. Each change is compared only with the first change of an
+// episodes groups the changes, and keeps their order otherwise. Each change is compared only with the lead of an
 // episode, so that a long change cannot join two separate incidents.
-func episodes(changes []change) (list []episode) {
+func (t *timeline) episodes(changes []change) (list []episode) {
 	for i := range changes {
 		c := &changes[i]
-		at := slices.IndexFunc(list, func(e episode) bool { return c.coincidesWith(e.changes[0]) })
+		dated := c
+		if j := slices.IndexFunc(changes, func(other change) bool { return t.follows(c, &other) }); j >= 0 {
+			dated = &changes[j]
+		}
+		at := slices.IndexFunc(list, func(e episode) bool { return dated.coincidesWith(e.lead) })
 		if at < 0 {
 			at = len(list)
-			list = append(list, episode{steps: c.steps})
+			list = append(list, episode{lead: dated, steps: dated.steps})
 		}
 		e := &list[at]
 		e.changes = append(e.changes, c)
-		e.steps = stepRange{min(e.steps.first, c.steps.first), max(e.steps.end, c.steps.end)}
+		e.steps = stepRange{min(e.steps.first, dated.steps.first), max(e.steps.end, dated.steps.end)}
 	}
 	return list
+}
+
+// follows reports whether a change has no exact time of its own, and is probably an effect of an incident.
+func (t *timeline) follows(c, incident *change) bool {
+	const maxDelay = 4 * time.Hour // the default timeout of escalated chats
+	switch {
+	case c.bot() != incident.bot() || incident.when == "" || isDistortedIn(t.step, incident.KPI):
+		return false
+	case c.when == "":
+		s := c.series
+		during := sumOf(s.spans[incident.steps.first:incident.steps.end])
+		return !s.isTraffic() && s.improvement(during, s.now.minus(during)) <= -clearlyWorse
+	case isDistortedIn(t.step, c.KPI):
+		start := t.spanOf(c.steps).From
+		span := t.spanOf(incident.steps)
+		return !start.Before(span.From) && start.Sub(span.To) < maxDelay
+	default:
+		return false
+	}
 }
 
 // coincidesWith reports whether two changes of a bot began together, or share at least half of their time.
@@ -52,10 +77,7 @@ type incidentView struct {
 
 func (b *pageBuilder) incidentView(e episode, verdict string) incidentView {
 	first := e.changes[0]
-	v := incidentView{Bot: first.botName(), When: "in the whole period", Release: b.releasesAtStart(first.bot(), e.steps)}
-	if e.steps.length() < b.timeline.steps {
-		v.When = b.timeline.describe(e.steps)
-	}
+	v := incidentView{Bot: first.botName(), When: b.describe(e.steps), Release: b.releasesAtStart(first.bot(), e.steps)}
 	if b.controls != nil {
 		v.URL = b.requestOf(first.bot(), e.steps).url("")
 		if v.URL == b.controls.request.url("") {
@@ -64,10 +86,18 @@ func (b *pageBuilder) incidentView(e episode, verdict string) incidentView {
 	}
 	for _, c := range e.changes {
 		entry := b.changeEntry(c, verdict)
-		entry.IsShorter = c.steps.length() < e.steps.length()-1
+		entry.When = b.describe(c.steps)
+		entry.HasOwnTime = c.steps.length() < e.steps.length()-1 || c.steps.first < e.steps.first || c.steps.end > e.steps.end
 		v.Entries = append(v.Entries, entry)
 	}
 	return v
+}
+
+func (b *pageBuilder) describe(steps stepRange) string {
+	if steps.length() == b.timeline.steps {
+		return "in the whole period"
+	}
+	return b.timeline.describe(steps)
 }
 
 // releasesAtStart names the bot's releases in the first of the steps or shortly before, or returns "" if there were none. It

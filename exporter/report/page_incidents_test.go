@@ -2,12 +2,15 @@ package report
 
 import (
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
 // changeOnDays returns an incident from the first to the last of some days in the week from 14 December.
@@ -17,8 +20,18 @@ func changeOnDays(bot, kpi string, first, last int) change {
 	return change{Row: Row{KPI: kpi, Group: []string{bot}}, steps: steps, when: week.describe(steps)}
 }
 
-func changeOfWeek(bot, kpi string) change {
-	return change{Row: Row{KPI: kpi, Group: []string{bot}}, steps: stepRange{0, 7}}
+// changeOfWeek returns a rise of a rate in the whole week, which is much larger on the given days.
+func changeOfWeek(bot, kpi string, worstDays ...int) change {
+	s := &kpiSeries{kpi: &collectors.ChatsHandoverRate, scale: scaleOf(&collectors.ChatsHandoverRate)}
+	for day := 14; day <= 20; day++ {
+		o := observation{sum: 150, cases: 1000, days: 1}
+		if slices.Contains(worstDays, day) {
+			o.sum = 250
+		}
+		s.spans = append(s.spans, o)
+	}
+	s.now = sumOf(s.spans)
+	return change{Row: Row{KPI: kpi, Group: []string{bot}}, steps: stepRange{0, 7}, series: s}
 }
 
 // incidentsOfWeek returns the incidents on the page of the week from 14 December.
@@ -53,7 +66,10 @@ func TestChangesOfOneIncidentShareAHeading(t *testing.T) {
 		"a change of the whole period does not swallow an incident": {
 			[]change{changeOfWeek("shop", "A"), changeOnDays("shop", "B", 14, 17), changeOfWeek("shop", "C")},
 			[]string{"shop in the whole period: A, C", "shop from 14 to 17 December: B"}},
-		"unless the incident fills almost all of it": {
+		"a change of the whole period joins the incident in which it was worst": {
+			[]change{changeOfWeek("shop", "A", 15, 16), changeOnDays("shop", "B", 19, 19), changeOnDays("shop", "C", 15, 16)},
+			[]string{"shop from 15 to 16 December: A in the whole period, C", "shop on Saturday, 19 December: B"}},
+		"an incident fills almost all of the period": {
 			[]change{changeOfWeek("shop", "A"), changeOnDays("shop", "B", 15, 20)},
 			[]string{"shop in the whole period: A, B"}},
 	} {
@@ -62,7 +78,7 @@ func TestChangesOfOneIncidentShareAHeading(t *testing.T) {
 			for _, incident := range incidentsOfWeek(Controls{}, nil, c.changes...) {
 				var names []string
 				for _, entry := range incident.Entries {
-					if entry.IsShorter {
+					if entry.HasOwnTime {
 						entry.Name += " " + entry.When
 					}
 					names = append(names, entry.Name)

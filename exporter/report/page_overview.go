@@ -2,6 +2,8 @@ package report
 
 import (
 	"slices"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
 // overview is the first part of the page.
@@ -37,6 +39,9 @@ func (b *pageBuilder) overview() *overview {
 			continue
 		}
 		o.Cards = append(o.Cards, b.card(rows))
+		if isDistortedIn(b.chartStep, rows[0].KPI) { // The chart of handovers shows the other part of the containment rate.
+			rows = b.rowsOf(collectors.AbandonedChats.Name)
+		}
 		if c := b.chartOf(rows); c != nil {
 			c.ID = chartAnchor(rows[0].KPI)
 			o.Charts = append(o.Charts, c)
