@@ -30,21 +30,15 @@ func topicsBoard(b *board) {
 	)
 }
 
-// topicHandoverTrend divides the handover rate among the topics. The denominator is all started chats, as in the alert,
-// because the chats of a topic are known only when they close.
+// topicHandoverTrend charts numbers instead of rates, because the chats of a topic are known only when they close. Its queries
+// read every sample, because the series of a new topic begins with its first handover.
 func (b *board) topicHandoverTrend() *panel {
 	topic := collectors.Topic
-	k := collectors.Ratio("", "", collectors.All(collectors.TopicHandovers), collectors.Chats.Numerator)
-	// These queries read every sample, because the series of a new topic begins with its first handover.
-	rate := func(minChats float64) promql.Expr {
-		chats := b.scope.Count(k.Denominator, smoothing, "").Where(">=", minChats)
-		return b.scope.Count(k.Numerator, smoothing, "", topic).DivIgnoring(topic, chats)
-	}
-	p := b.trend("Handover rate by topic", "Chats in which the user asked for a human agent, by their topic at that moment, as a "+
-		"percentage of all chats. The lines add up to the chat handover rate, apart from chats without a topic. Look for a line that "+
-		"rises."+trailingNote+minSampleNote(minTrendSample, k)).set(unit(unitShare)).
-		series(legendOf(topic), rate(minTrendSample)).override("byName", metric.Other, displayName(allOthers)).
-		latest(latestPoint+", "+legendOf(topic), rate(1), notInLegend())
+	handovers := b.scope.Count(collectors.All(collectors.TopicHandovers), smoothing, "", topic)
+	p := b.trend("Handovers by topic", "Number of chats in which the user asked for a human agent, by their topic at that moment. "+
+		"Look for a line that rises more than the others."+trailingNote).set(unit(unitCount)).
+		series(legendOf(topic), handovers).override("byName", metric.Other, displayName(allOthers)).
+		latest(latestPoint+", "+legendOf(topic), handovers, notInLegend())
 	return p.withRankedLegend("Last *", "lastNotNull", "mean").
 		noValue("No handovers with a topic. Exporters up to version 0.7.0 did not count them.")
 }
