@@ -132,7 +132,7 @@ func (in *Events) OpenLargeStream(ctx context.Context, messages uint64) (_ *jets
 	return source, extent, disconnect
 }
 
-// DescribeChatLog returns what was recognized in the open chat log, or nil if the input is not a chat log.
+// DescribeChatLog returns the recognized layout of the open chat log, or nil if the input is not a chat log.
 func (in *Events) DescribeChatLog() *report.ChatLog {
 	if !in.IsChatLog() {
 		return nil
