@@ -38,7 +38,7 @@ func (f *model) apply(ev timedEvent) {
 	}
 	if c != nil && ev.Topic != "" {
 		c.topic = ev.Topic
-		f.countTopicHandover(c)
+		f.countTopicHandover(c, p)
 	}
 	if c != nil {
 		c.segment = firstOf(c.segment, ev.Segment)

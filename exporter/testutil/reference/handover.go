@@ -16,7 +16,7 @@ func (f *model) request(c *chat, ev timedEvent, seen *seenUser, p pair) {
 	if !c.asked { // count each chat once, labeled by how its first request was made
 		c.asked = true
 		f.series.add("bot_handover_chats_total", p.labels(labels{"via": via}), 1)
-		f.countTopicHandover(c)
+		f.countTopicHandover(c, p)
 	}
 	if seen == nil {
 		c.askedUnknown = true // the request is attributed later, once an event identifies the chat's user
@@ -30,13 +30,13 @@ func (f *model) request(c *chat, ev timedEvent, seen *seenUser, p pair) {
 const topicHandovers = "bot_topic_handovers_total"
 
 // countTopicHandover counts a chat once, as soon as it has both a handover request and a topic.
-func (f *model) countTopicHandover(c *chat) {
+func (f *model) countTopicHandover(c *chat, p pair) {
 	if !c.asked || c.topic == "" || c.askedWithTopic {
 		return
 	}
 	c.askedWithTopic = true
-	topic := f.limitPerPair(topicHandovers, c.pair, "topic", c.topic, f.opt.MaxTopics)
-	f.series.add(topicHandovers, c.pair.labels(labels{"topic": topic}), 1)
+	topic := f.limitPerPair(topicHandovers, p, "topic", c.topic, f.opt.MaxTopics)
+	f.series.add(topicHandovers, p.labels(labels{"topic": topic}), 1)
 }
 
 // cause returns the cause of a handover request, and infers it if the event has none.
