@@ -45,7 +45,7 @@ func TestClusterAcceptsChartAndManifests(t *testing.T) {
 	})
 	t.Run("rules in several objects", func(t *testing.T) {
 		settings := "rules:\n  overrides:\n"
-		for i := range 30 {
+		for i := range 100 {
 			settings += fmt.Sprintf("  - {bot: b%d, alerts: {BotHandoverRateHigh: {severity: critical}}}\n", i)
 		}
 		cfg, _, err := dashboards.Load(strings.NewReader(settings))
