@@ -60,5 +60,5 @@ func TestLateEscalationsBelongToTheIncidentThatCausedThem(t *testing.T) {
 	for _, entry := range incidents[0].Entries {
 		names = append(names, entry.Name)
 	}
-	assert.ElementsMatch(t, []string{collectors.ChatsHandoverRate.Name, collectors.Containment.Name}, names)
+	assert.ElementsMatch(t, []string{"Chat handover rate", collectors.Containment.Name}, names)
 }

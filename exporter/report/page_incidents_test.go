@@ -22,7 +22,7 @@ func changeOnDays(bot, kpi string, first, last int) change {
 
 // changeOfWeek returns a rise of a rate in the whole week, which is much larger on the given days.
 func changeOfWeek(bot, kpi string, worstDays ...int) change {
-	s := &kpiSeries{kpi: &collectors.ChatsHandoverRate, scale: scaleOf(&collectors.ChatsHandoverRate)}
+	s := &kpiSeries{kpi: &collectors.FallbackRate, scale: scaleOf(&collectors.FallbackRate)}
 	for day := 14; day <= 20; day++ {
 		o := observation{sum: 150, cases: 1000, days: 1}
 		if slices.Contains(worstDays, day) {
