@@ -1,7 +1,9 @@
 package report
 
 import (
+	"cmp"
 	"math"
+	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
@@ -60,13 +62,20 @@ func (s *incidentSearch) baseline(first int) observation {
 	return s.earlier[first]
 }
 
-// counterpart returns the observation at the same time of an earlier week as a step.
+// counterpart returns the observation at the same time of an earlier week as a step. If an incident affected that time, it
+// returns an estimate instead.
 func (s *incidentSearch) counterpart(step int) observation {
 	t := s.timeline
-	if i := t.counterparts[step]; i >= 0 && s.spans[i].cases > 0 {
-		return s.unlessOutlier(i)
-	}
-	if t.step != Day || !isWholeDays(t.spans[step]) {
+	span := t.counterparts[step]
+	exists := span >= 0 && s.spans[span].cases > 0
+	switch {
+	case exists && !s.hadIncident(span):
+		return s.spans[span]
+	case s.isDistorted():
+		return s.worstDistortion(step)
+	case exists:
+		return s.usual.scaledTo(s.spans[span].cases)
+	case t.step != Day || !isWholeDays(t.spans[step]):
 		return observation{}
 	}
 	for i := step % 7; i < step; i += 7 {
@@ -77,18 +86,30 @@ func (s *incidentSearch) counterpart(step int) observation {
 	return observation{}
 }
 
-// unlessOutlier returns the observation of an earlier span. If an incident affected the span, it returns the usual value instead.
-func (s *incidentSearch) unlessOutlier(span int) observation {
-	o := s.spans[span]
-	if s.usual.cases == 0 || !s.hasOutlierIn(s.timeline.spans[span]) || s.isDistorted() {
-		return o
+// hadIncident reports whether an earlier span was worse than the daily or weekly rhythm can explain.
+func (s *incidentSearch) hadIncident(span int) bool {
+	t := s.timeline
+	if s.usual.cases == 0 || !s.hasOutlierIn(t.spans[span]) {
+		return false
 	}
-	mayBeDailyRhythm := s.isTraffic() || s.factor(o, s.usual) < maxWeeklyFactor
-	isQuietAnyway := s.isTraffic() && isWeekend(s.timeline.spans[span].From)
-	if s.timeline.step != Day && mayBeDailyRhythm || isQuietAnyway {
-		return o
+	isModerate := s.isTraffic() || s.factor(s.spans[span], s.usual) < maxWeeklyFactor
+	mayBeDailyRhythm := t.step != Day && isModerate
+	isQuietAnyway := s.isTraffic() && isWeekend(t.spans[span].From)
+	return !mayBeDailyRhythm && !isQuietAnyway
+}
+
+// worstDistortion returns the lowest containment that late escalations can explain in a step. It assumes that the step has as
+// many chats that were not contained as is usual at the busiest time so far.
+func (s *incidentSearch) worstDistortion(step int) observation {
+	peakPerDay := 0.0
+	for _, o := range slices.Concat(s.spans[:step+1], s.spans[s.timeline.steps:]) {
+		peakPerDay = max(peakPerDay, zeroIfUnknown(o.cases/o.days))
 	}
-	return s.usual.scaledTo(o.cases)
+	usual := cmp.Or(s.usual, s.now) // The earlier steps alone would lack the escalated chats that are still open.
+	worst := s.spans[step]
+	notContained := peakPerDay * worst.days * (1 - usual.value())
+	worst.sum = max(worst.cases-notContained, 0)
+	return worst
 }
 
 func (s *incidentSearch) isDistorted() bool { return isDistortedIn(s.timeline.step, s.kpi.Name) }
@@ -102,6 +123,8 @@ func (s *incidentSearch) compareStep(step, first int) (shift, deviations float64
 	if s.isTraffic() {
 		before = s.counterpart(step)
 		size = before.sum
+	} else if s.isDistorted() {
+		before = s.counterpart(step)
 	}
 	if size < collectors.MinRankedSample {
 		return math.NaN(), math.NaN()
@@ -171,8 +194,10 @@ func (s *incidentSearch) test(steps stepRange) incident {
 		if !s.matters(found.now, sameTimes) {
 			return incident{}
 		}
-		found.before = sameTimes
 		found.deviations = min(found.deviations, fromSameTimes)
+	}
+	if s.isTraffic() {
+		found.before = sameTimes
 	}
 	// A counterpart with few cases does not differ clearly from anything, so it must also be worse than usual.
 	wasWorse := s.direction*s.rise(sameTimes, found.before) >= slightlyWorse

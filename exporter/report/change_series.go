@@ -124,6 +124,9 @@ func (r *Report) newSeries(k *kpiByBot, row *Row) *kpiSeries {
 		s.before = observe(row.Previous, sample.Previous, r.Period.Previous(r.Period.TimeRange))
 	}
 	for i, span := range r.timeline.spans {
+		if isDistortedIn(r.timeline.step, k.Name) && r.closesLastChatsIn(span) {
+			continue // The last chats include the escalations of several hours.
+		}
 		s.spans[i] = observe(row.ChartValues[i], sample.ChartValues[i], span)
 	}
 	return s

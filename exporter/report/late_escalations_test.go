@@ -1,7 +1,9 @@
 package report
 
 import (
+	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -13,13 +15,14 @@ import (
 )
 
 // lateEscalations returns the events of a bot from 2 to 10 March. It has 100 chats an hour from 08:00 to 22:00, and 4 at other
-// times. Every fourth chat is escalated, and so is every chat in the outage. No chat has an end event.
-func lateEscalations(t *testing.T, outageFrom, outageTo time.Time) (source *Events) {
+// times. Every fourth chat is escalated, and so is every chat in an outage of two hours. No chat has an end event.
+func lateEscalations(t *testing.T, outageStarts ...time.Time) (source *Events) {
 	var l chatLog
 	chat := 0
 	for at := time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC); at.Day() <= 10; chat++ {
 		var more []event.Event
-		if chat%4 == 0 || !at.Before(outageFrom) && at.Before(outageTo) {
+		isInOutage := func(start time.Time) bool { return !at.Before(start) && at.Sub(start) < 2*time.Hour }
+		if chat%4 == 0 || slices.ContainsFunc(outageStarts, isInOutage) {
 			more = append(more, event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover})
 		} else if chat%25 == 1 {
 			more = append(more, event.Event{Kind: event.MessageUser})
@@ -33,32 +36,90 @@ func lateEscalations(t *testing.T, outageFrom, outageTo time.Time) (source *Even
 	}
 	l.report(t, func(e *Events, _ *Options) { source = e })
 	source.ChatLog = nil
+	source.FromFile = true
 	return source
 }
 
+// periodsOfADay differ in the time that they are compared with. Each contains the daytime of its date in March.
+var periodsOfADay = []struct {
+	name     string
+	date     int
+	from, to string
+}{
+	{"no previous period", 2, "2026-03-02", "2026-03-02"},
+	{"the day before", 4, "2026-03-04", "2026-03-04"},
+	{"the week before", 10, "2026-03-10", "2026-03-10"},
+	{"the 24 hours before", 10, "2026-03-09T20:00:00Z", "2026-03-10T20:00:00Z"},
+}
+
 func TestLateEscalationsMakeNoNightLookBad(t *testing.T) {
-	source := lateEscalations(t, time.Time{}, time.Time{})
-	for _, day := range []string{"2026-03-04", "2026-03-10"} { // without and with a previous period
-		r := mustMake(t, source, Options{Period: parsePeriod(t, day, day)}.Charted())
-		assert.Empty(t, findingLines(r), day)
-		var titles []string
-		for _, c := range newPageBuilder(r, nil).overview().Charts {
-			titles = append(titles, c.Title)
-		}
-		assert.Contains(t, titles, collectors.AbandonedChats.Name)
-		assert.NotContains(t, titles, collectors.Containment.Name)
+	source := lateEscalations(t)
+	for _, p := range periodsOfADay {
+		t.Run(p.name, func(t *testing.T) {
+			r := mustMake(t, source, Options{Period: parsePeriod(t, p.from, p.to)}.Charted())
+			assert.Empty(t, findingLines(r))
+			var titles []string
+			for _, c := range newPageBuilder(r, nil).overview().Charts {
+				titles = append(titles, c.Title)
+			}
+			assert.Contains(t, titles, collectors.AbandonedChats.Name)
+			assert.NotContains(t, titles, collectors.Containment.Name)
+		})
 	}
 }
 
 func TestLateEscalationsBelongToTheIncidentThatCausedThem(t *testing.T) {
-	start := time.Date(2026, 3, 10, 10, 0, 0, 0, time.UTC)
-	r := mustMake(t, lateEscalations(t, start, start.Add(2*time.Hour)), Options{Period: parsePeriod(t, "2026-03-10", "2026-03-10")}.Charted())
-	incidents := newPageBuilder(r, nil).overview().Changes[0].Incidents
-	require.Len(t, incidents, 1)
-	assert.Equal(t, "from 10:00 to 12:00 on 10 March", incidents[0].When)
-	var names []string
-	for _, entry := range incidents[0].Entries {
-		names = append(names, entry.Name)
+	for _, p := range periodsOfADay {
+		t.Run(p.name, func(t *testing.T) {
+			start := time.Date(2026, 3, p.date, 10, 0, 0, 0, time.UTC)
+			r := mustMake(t, lateEscalations(t, start), Options{Period: parsePeriod(t, p.from, p.to)}.Charted())
+			incidents := newPageBuilder(r, nil).overview().Changes[0].Incidents
+			require.Len(t, incidents, 1)
+			assert.Equal(t, "from 10:00 to 12:00 on "+start.Format("2 January"), incidents[0].When)
+			var names []string
+			for _, entry := range incidents[0].Entries {
+				names = append(names, entry.Name)
+			}
+			assert.ElementsMatch(t, []string{"Chat handover rate", collectors.Containment.Name}, names)
+		})
 	}
-	assert.ElementsMatch(t, []string{"Chat handover rate", collectors.Containment.Name}, names)
+}
+
+func TestOutageAtTheSameHoursAsLastWeekLowersContainment(t *testing.T) {
+	start := time.Date(2026, 3, 10, 10, 0, 0, 0, time.UTC)
+	lastWeek := start.AddDate(0, 0, -7)
+	source := lateEscalations(t, lastWeek, lastWeek.Add(2*time.Hour), lastWeek.Add(4*time.Hour), lastWeek.Add(6*time.Hour), start)
+	r := mustMake(t, source, Options{Period: parsePeriod(t, "2026-03-10", "2026-03-10")}.Charted())
+	assert.Contains(t, strings.Join(findingLines(r), "\n"), "Containment rate from 14:00 to 16:00 on 10 March 41.1% 72.0%")
+}
+
+func TestContainmentOfAWholeDayJoinsOnlyAnIncidentThatAccountsForIt(t *testing.T) {
+	day := newTimeline(parsePeriod(t, "2026-03-10", "2026-03-10"), hour)
+	series := &kpiSeries{kpi: &collectors.Containment, scale: scaleOf(&collectors.Containment), spans: make([]observation, day.steps)}
+	containment := &change{
+		Row:    Row{KPI: collectors.Containment.Name, Unit: collectors.UnitRatio, Group: []string{"shop"}},
+		series: series, now: observation{sum: 650, cases: 1000}, before: observation{sum: 750, cases: 1000},
+	}
+	for name, c := range map[string]struct {
+		unit   collectors.Unit
+		excess float64
+		want   bool
+	}{
+		"90 more failures explain 100 more lost chats": {collectors.UnitRatio, 90, true},
+		"20 more failures do not":                      {collectors.UnitRatio, 20, false},
+		"90 more seconds do not":                       {collectors.UnitSeconds, 90, false},
+	} {
+		incident := &change{
+			Row: Row{Unit: c.unit, Group: []string{"shop"}}, when: "at 10:00", steps: stepRange{10, 11},
+			now: observation{sum: 10 + c.excess, cases: 100}, before: observation{sum: 100, cases: 1000},
+		}
+		assert.Equal(t, c.want, day.follows(containment, incident), name)
+	}
+}
+
+func TestChatsThatAreOpenAtTheEndOfAFileMakeNoIncident(t *testing.T) {
+	// Without the same hours of the week before, nothing else would excuse the last hour.
+	period := parsePeriod(t, "2026-03-10T00:00:01Z", "2026-03-10T23:59:00Z")
+	r := mustMake(t, lateEscalations(t), Options{Period: period}.Charted())
+	assert.Empty(t, findingLines(r))
 }

@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"time"
 )
@@ -40,6 +41,8 @@ func (t *timeline) follows(c, incident *change) bool {
 	switch {
 	case c.bot() != incident.bot() || incident.when == "" || isDistortedIn(t.step, incident.KPI):
 		return false
+	case c.when == "" && isDistortedIn(t.step, c.KPI) && incident.accountsFor(c):
+		return true
 	case c.when == "":
 		s := c.series
 		during := sumOf(s.spans[incident.steps.first:incident.steps.end])
@@ -51,6 +54,12 @@ func (t *timeline) follows(c, incident *change) bool {
 	default:
 		return false
 	}
+}
+
+// accountsFor reports whether a change of a rate affected at least half as many cases as a change of another rate.
+func (c *change) accountsFor(other *change) bool {
+	affected := func(c *change) float64 { return c.now.cases * math.Abs(c.now.value()-c.before.value()) }
+	return c.Unit == other.Unit && 2*affected(c) >= affected(other)
 }
 
 // coincidesWith reports whether two changes of a bot began together, or share at least half of their time.
