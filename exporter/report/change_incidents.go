@@ -1,9 +1,7 @@
 package report
 
 import (
-	"cmp"
 	"math"
-	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
@@ -72,7 +70,7 @@ func (s *incidentSearch) counterpart(step int) observation {
 	case exists && !s.hadIncident(span):
 		return s.spans[span]
 	case s.isDistorted():
-		return s.worstDistortion(step)
+		return t.worstDistortion(s.kpiSeries, step)
 	case exists:
 		return s.usual.scaledTo(s.spans[span].cases)
 	case t.step != Day || !isWholeDays(t.spans[step]):
@@ -97,22 +95,6 @@ func (s *incidentSearch) hadIncident(span int) bool {
 	isQuietAnyway := s.isTraffic() && isWeekend(t.spans[span].From)
 	return !mayBeDailyRhythm && !isQuietAnyway
 }
-
-// worstDistortion returns the lowest containment that late escalations can explain in a step. It assumes that the step has as
-// many chats that were not contained as is usual at the busiest time so far.
-func (s *incidentSearch) worstDistortion(step int) observation {
-	peakPerDay := 0.0
-	for _, o := range slices.Concat(s.spans[:step+1], s.spans[s.timeline.steps:]) {
-		peakPerDay = max(peakPerDay, zeroIfUnknown(o.cases/o.days))
-	}
-	usual := cmp.Or(s.usual, s.now) // The earlier steps alone would lack the escalated chats that are still open.
-	worst := s.spans[step]
-	notContained := peakPerDay * worst.days * (1 - usual.value())
-	worst.sum = max(worst.cases-notContained, 0)
-	return worst
-}
-
-func (s *incidentSearch) isDistorted() bool { return isDistortedIn(s.timeline.step, s.kpi.Name) }
 
 // compareStep returns by how much a step of an incident is worse than usual, both as a stabilized difference and in standard
 // deviations. Both are NaN if the step has too little data, as it may have at night.

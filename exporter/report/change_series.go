@@ -19,6 +19,7 @@ type kpiSeries struct {
 	swing       float64       // see deviations
 	now, before observation   // of the period and of the previous period
 	spans       []observation // for each span of the timeline
+	lastChats   observation   // the step in which a file ends, if that is too distorted to be among the spans
 
 	usual    observation          // what the period is compared with; empty if before is empty
 	outliers []timetext.TimeRange // the earlier incidents, oldest first
@@ -124,10 +125,12 @@ func (r *Report) newSeries(k *kpiByBot, row *Row) *kpiSeries {
 		s.before = observe(row.Previous, sample.Previous, r.Period.Previous(r.Period.TimeRange))
 	}
 	for i, span := range r.timeline.spans {
+		o := observe(row.ChartValues[i], sample.ChartValues[i], span)
 		if isDistortedIn(r.timeline.step, k.Name) && r.closesLastChatsIn(span) {
-			continue // The last chats include the escalations of several hours.
+			s.lastChats = s.lastChats.plus(o)
+		} else {
+			s.spans[i] = o
 		}
-		s.spans[i] = observe(row.ChartValues[i], sample.ChartValues[i], span)
 	}
 	return s
 }
@@ -146,6 +149,7 @@ func totalSeries(bots []*kpiSeries) *kpiSeries {
 	for _, s := range bots {
 		total.now = total.merge(total.now, s.now)
 		total.before = total.merge(total.before, s.before)
+		total.lastChats = total.merge(total.lastChats, s.lastChats)
 		for i := range s.spans {
 			total.spans[i] = total.merge(total.spans[i], s.spans[i])
 		}

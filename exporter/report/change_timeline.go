@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -18,6 +17,7 @@ type timeline struct {
 	step  Step
 
 	previous    timetext.TimeRange // the previous period
+	shift       float64            // the days from its start to the start of the period
 	earlierStep Step               // the step of earlier
 
 	// These lists hold indexes into spans.
@@ -33,6 +33,7 @@ func newTimeline(p Period, by Step) timeline {
 	t.steps = len(t.spans)
 	t.previous = p.Previous(p.TimeRange)
 	earlier := timetext.TimeRange{From: t.previous.From, To: p.From}.Since(epoch)
+	t.shift = daysIn(earlier)
 	t.earlierStep = stepFor(earlier.Length())
 	if p.resolution != 0 && t.earlierStep == fiveMinutes {
 		t.earlierStep = quarterHour
@@ -85,12 +86,6 @@ func (t *timeline) isDay(span int) bool {
 		return t.step == Day
 	}
 	return t.earlierStep == Day
-}
-
-// isDistortedIn reports whether steps are too short for the KPI with the given name. Escalated chats can close hours later than
-// others, so the containment rate of an hour shows an escalation late, and looks bad whenever the traffic falls.
-func isDistortedIn(step Step, kpi string) bool {
-	return kpi == collectors.Containment.Name && clockSteps[step] != 0
 }
 
 // stepRange is a range of consecutive steps of a timeline, which excludes the step end.

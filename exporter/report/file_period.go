@@ -17,8 +17,3 @@ func PeriodOf(first, last time.Time, zone *time.Location) Period {
 func (r *Report) startsWithFile() bool {
 	return r.result.file != nil && !r.result.Coverage[0].From.Before(r.Period.From)
 }
-
-// closesLastChatsIn reports whether the events come from a file that ends in a span. All chats that are still open count there.
-func (r *Report) closesLastChatsIn(span timetext.TimeRange) bool {
-	return r.result.file != nil && !span.To.Before(r.result.Coverage[0].To)
-}

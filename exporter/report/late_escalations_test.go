@@ -14,9 +14,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// lateEscalations returns the events of a bot from 2 to 10 March. It has 100 chats an hour from 08:00 to 22:00, and 4 at other
-// times. Every fourth chat is escalated, and so is every chat in an outage of two hours. No chat has an end event.
-func lateEscalations(t *testing.T, outageStarts ...time.Time) (source *Events) {
+// botWithLateEscalations returns the events of a bot from 2 to 10 March. It has 100 chats an hour from 08:00 to 22:00, and 4
+// at other times. Every fourth chat is escalated, and so is every chat in an outage of two hours. No chat has an end event.
+func botWithLateEscalations(t *testing.T, outageStarts ...time.Time) (source *Events) {
 	var l chatLog
 	chat := 0
 	for at := time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC); at.Day() <= 10; chat++ {
@@ -53,7 +53,7 @@ var periodsOfADay = []struct {
 }
 
 func TestLateEscalationsMakeNoNightLookBad(t *testing.T) {
-	source := lateEscalations(t)
+	source := botWithLateEscalations(t)
 	for _, p := range periodsOfADay {
 		t.Run(p.name, func(t *testing.T) {
 			r := mustMake(t, source, Options{Period: parsePeriod(t, p.from, p.to)}.Charted())
@@ -72,7 +72,7 @@ func TestLateEscalationsBelongToTheIncidentThatCausedThem(t *testing.T) {
 	for _, p := range periodsOfADay {
 		t.Run(p.name, func(t *testing.T) {
 			start := time.Date(2026, 3, p.date, 10, 0, 0, 0, time.UTC)
-			r := mustMake(t, lateEscalations(t, start), Options{Period: parsePeriod(t, p.from, p.to)}.Charted())
+			r := mustMake(t, botWithLateEscalations(t, start), Options{Period: parsePeriod(t, p.from, p.to)}.Charted())
 			incidents := newPageBuilder(r, nil).overview().Changes[0].Incidents
 			require.Len(t, incidents, 1)
 			assert.Equal(t, "from 10:00 to 12:00 on "+start.Format("2 January"), incidents[0].When)
@@ -88,7 +88,7 @@ func TestLateEscalationsBelongToTheIncidentThatCausedThem(t *testing.T) {
 func TestOutageAtTheSameHoursAsLastWeekLowersContainment(t *testing.T) {
 	start := time.Date(2026, 3, 10, 10, 0, 0, 0, time.UTC)
 	lastWeek := start.AddDate(0, 0, -7)
-	source := lateEscalations(t, lastWeek, lastWeek.Add(2*time.Hour), lastWeek.Add(4*time.Hour), lastWeek.Add(6*time.Hour), start)
+	source := botWithLateEscalations(t, lastWeek, lastWeek.Add(2*time.Hour), lastWeek.Add(4*time.Hour), lastWeek.Add(6*time.Hour), start)
 	r := mustMake(t, source, Options{Period: parsePeriod(t, "2026-03-10", "2026-03-10")}.Charted())
 	assert.Contains(t, strings.Join(findingLines(r), "\n"), "Containment rate from 14:00 to 16:00 on 10 March 41.1% 72.0%")
 }
@@ -120,6 +120,37 @@ func TestContainmentOfAWholeDayJoinsOnlyAnIncidentThatAccountsForIt(t *testing.T
 func TestChatsThatAreOpenAtTheEndOfAFileMakeNoIncident(t *testing.T) {
 	// Without the same hours of the week before, nothing else would excuse the last hour.
 	period := parsePeriod(t, "2026-03-10T00:00:01Z", "2026-03-10T23:59:00Z")
-	r := mustMake(t, lateEscalations(t), Options{Period: period}.Charted())
+	r := mustMake(t, botWithLateEscalations(t), Options{Period: period}.Charted())
 	assert.Empty(t, findingLines(r))
+}
+
+func TestLateEscalationsDoNotChangeAPartOfADay(t *testing.T) {
+	source := botWithLateEscalations(t)
+	for name, period := range map[string]Period{
+		"a night after a day":         parsePeriod(t, "2026-03-09T20:00:00Z", "2026-03-10T08:00:00Z"),
+		"a morning after a night":     parsePeriod(t, "2026-03-10T04:00:00Z", "2026-03-10T12:00:00Z"),
+		"the end of a file, at night": parsePeriod(t, "2026-03-10T21:00:00Z", "2026-03-10T23:59:00Z"),
+	} {
+		r := mustMake(t, source, Options{Period: period}.Charted())
+		assert.NotContains(t, strings.Join(findingLines(r), "\n"), collectors.Containment.Name, name)
+	}
+}
+
+// The bot sends end events, and escalates every fourth chat. From 12:00 to 16:00, it escalates all of them.
+func TestOutageLowersContainmentInAPartOfADay(t *testing.T) {
+	var l chatLog
+	midnight := time.Date(2026, 3, 10, 0, 0, 0, 0, time.UTC)
+	for chat := range 24 * 100 {
+		at := midnight.Add(time.Duration(chat) * time.Hour / 100)
+		var more []event.Event
+		if chat%4 == 0 || at.Hour() >= 12 && at.Hour() < 16 {
+			more = append(more, event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover})
+		}
+		l.exchange(at, "shop", strconv.Itoa(chat), append(more, event.Event{Kind: event.ChatEnded})...)
+	}
+	for _, to := range []string{"2026-03-10T14:00:00Z", "2026-03-10T16:00:00Z", "2026-03-10T20:00:00Z"} {
+		options := Options{Period: parsePeriod(t, "2026-03-10T12:00:00Z", to)}.Charted()
+		r := l.report(t, func(_ *Events, o *Options) { *o = options })
+		assert.Contains(t, strings.Join(findingLines(r), "\n"), collectors.Containment.Name, to)
+	}
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"time"
 )
 
 // episode holds the changes of one bot that happened at about the same time, which are probably effects of one incident.
@@ -37,7 +36,6 @@ func (t *timeline) episodes(changes []change) (list []episode) {
 
 // follows reports whether a change has no exact time of its own, and is probably an effect of an incident.
 func (t *timeline) follows(c, incident *change) bool {
-	const maxDelay = 4 * time.Hour // the default timeout of escalated chats
 	switch {
 	case c.bot() != incident.bot() || incident.when == "" || isDistortedIn(t.step, incident.KPI):
 		return false
@@ -50,7 +48,7 @@ func (t *timeline) follows(c, incident *change) bool {
 	case isDistortedIn(t.step, c.KPI):
 		start := t.spanOf(c.steps).From
 		span := t.spanOf(incident.steps)
-		return !start.Before(span.From) && start.Sub(span.To) < maxDelay
+		return !start.Before(span.From) && start.Sub(span.To) < escalationDelay
 	default:
 		return false
 	}

@@ -76,7 +76,7 @@ func (r *Report) significantChanges() findings {
 	}
 	var ofKPIs, ofEvaluators []change
 	for _, s := range all {
-		verdict := s.verdict(tests)
+		verdict := r.timeline.verdict(s, tests)
 		c := r.changeOf(s, verdict, tests)
 		if !s.kpi.NoDirection {
 			mark := s.mark(verdict, c)
@@ -119,9 +119,10 @@ func (s *kpiSeries) improvement(now, before observation) float64 {
 }
 
 // verdict compares the period with the usual value, as one of a number of tests.
-func (s *kpiSeries) verdict(tests int) string {
-	switch improvement := s.improvement(s.now, s.usual); {
-	case !s.matters(s.now, s.usual) || math.Abs(improvement) < threshold(tests):
+func (t *timeline) verdict(s *kpiSeries, tests int) string {
+	now, usual := t.undistorted(s)
+	switch improvement := s.improvement(now, usual); {
+	case !s.matters(now, usual) || math.Abs(improvement) < threshold(tests):
 		return ""
 	case improvement > 0:
 		return "better"

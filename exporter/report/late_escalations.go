@@ -1,0 +1,74 @@
+package report
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+)
+
+// Escalated chats can close hours later than others. The containment rate of a few hours therefore shows an escalation late, and
+// looks bad whenever the traffic falls. This file keeps that distortion out of the findings.
+
+// escalationDelay is the default timeout of escalated chats.
+const escalationDelay = 4 * time.Hour
+
+// isDistortedIn reports whether steps are too short for the KPI with the given name.
+func isDistortedIn(step Step, kpi string) bool {
+	return kpi == collectors.Containment.Name && clockSteps[step] != 0
+}
+
+func (s *incidentSearch) isDistorted() bool { return isDistortedIn(s.timeline.step, s.kpi.Name) }
+
+// closesLastChatsIn reports whether the events come from a file that ends in a span. All chats that are still open count there.
+func (r *Report) closesLastChatsIn(span timetext.TimeRange) bool {
+	return r.result.file != nil && !span.To.Before(r.result.Coverage[0].To)
+}
+
+// comparesSameTimesOfDay reports whether the previous period begins a whole number of days before the period.
+func (t *timeline) comparesSameTimesOfDay() bool {
+	const clockChange = 0.05 // days
+	wholeDays := max(1, math.Round(t.shift))
+	return math.Abs(t.shift-wholeDays) < clockChange
+}
+
+// peakLosses returns how many chats a day would usually not be contained, at the pace of the busiest of the spans.
+func (t *timeline) peakLosses(s *kpiSeries, spans []observation) float64 {
+	peak := 0.0
+	for _, o := range spans {
+		peak = max(peak, zeroIfUnknown(o.cases/o.days))
+	}
+	usual := s.usual
+	if usual.cases == 0 || !t.comparesSameTimesOfDay() {
+		usual = usual.plus(s.now) // The earlier time alone can lack many escalations.
+	}
+	return peak * (1 - usual.value())
+}
+
+// worstDistortion returns the lowest containment that late escalations can explain in a step.
+func (t *timeline) worstDistortion(s *kpiSeries, step int) observation {
+	upToStep := slices.Concat(s.spans[t.steps:], s.spans[:step+1])
+	worst := s.spans[step]
+	worst.sum = max(worst.cases-t.peakLosses(s, upToStep)*worst.days, 0)
+	return worst
+}
+
+// undistorted returns the observation of the period and the usual value, as close together as late escalations can explain.
+func (t *timeline) undistorted(s *kpiSeries) (now, usual observation) {
+	if !isDistortedIn(t.step, s.kpi.Name) {
+		return s.now, s.usual
+	}
+	now = s.now.minus(s.lastChats)
+	usual = s.usual
+	if t.comparesSameTimesOfDay() { // The delay then affects both periods alike.
+		return now, usual
+	}
+	missing := now.plus(usual).scaledTo(now.cases).sum - now.sum
+	limit := t.peakLosses(s, s.spans) * escalationDelay.Hours() / 24
+	late := min(max(missing, -limit), limit)
+	now.sum += late
+	usual.sum -= late
+	return now, usual
+}
