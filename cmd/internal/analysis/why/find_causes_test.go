@@ -104,6 +104,23 @@ func TestPairIsNamedIfNeitherValueExplainsFailures(t *testing.T) {
 	require.Equal(t, time.Unix(0, cases[old+3].at), answer.Since, "the onset is the first broken case")
 }
 
+func TestPairIsNamedWithoutTheSynonymOfAValue(t *testing.T) {
+	values := []chats.DimensionValue{
+		{}, {Dimension: chats.Channel, Name: "web"}, {Dimension: chats.Channel, Name: "whatsapp"},
+		{Dimension: chats.Browser, Name: "Chrome"}, {Dimension: chats.Browser, Name: "WhatsApp"},
+		{Dimension: chats.Model, Name: "a"}, {Dimension: chats.Model, Name: "b"},
+	}
+	const old = 2000
+	var cases []judgedCase
+	for i := range old + 400 {
+		channel, browser, model := uint32(1+i%2), uint32(3+i%2), uint32(5+i/2%2)
+		broken := i >= old && channel == 2 && model == 6
+		cases = append(cases, newCase(origin{User: uint64(i + 1)}, i, broken || i%21 == 0, channel, browser, model))
+	}
+	answer := newSample(cases, values).answer(time.Time{}, time.Time{})
+	require.Equal(t, []string{"model b", "channel whatsapp"}, answer.Causes[0].Values.Names())
+}
+
 // answer returns only the first result of explain.
 func (s *sample) answer(from, until time.Time) Answer {
 	a, _ := s.explain(from, until)

@@ -203,6 +203,9 @@ func (s *sample) addEquivalents(c *candidate, from int, keep func(*judgedCase) b
 		both, _ := s.countPairs(from, len(s.cases), keep, single)
 		bothBefore, _ := s.countPairs(0, from, keep, single)
 		for n := range now {
+			if len(c.factors) > 1 && !isCalled(n) { // Beside a pair, a channel's only browser would read as a third condition.
+				continue
+			}
 			needed := nearly
 			past := max(before[n].all, before[factor].all)
 			if isCalled(n) && s.values[n].Error == "" {
