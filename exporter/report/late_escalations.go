@@ -62,6 +62,10 @@ func (t *timeline) undistorted(s *kpiSeries) (now, usual observation) {
 	}
 	now = s.now.minus(s.lastChats)
 	usual = s.usual
+	if clockSteps[t.earlierStep] != 0 && now.value() < usual.value() {
+		// The usual value lacks the worst hours, which can be ordinary nights. A fall must show against all hours too.
+		usual.sum = min(usual.sum, usual.cases*max(s.before.value(), now.value()))
+	}
 	if t.comparesSameTimesOfDay() { // The delay then affects both periods alike.
 		return now, usual
 	}

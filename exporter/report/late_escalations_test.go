@@ -154,3 +154,15 @@ func TestOutageLowersContainmentInAPartOfADay(t *testing.T) {
 		assert.Contains(t, strings.Join(findingLines(r), "\n"), collectors.Containment.Name, to)
 	}
 }
+
+// The bot contains 75% of its chats, but the previous 24 hours had an outage. The usual value lacks both the outage and the night.
+func TestDayAfterAnOutageIsNotComparedWithTheBestHoursAlone(t *testing.T) {
+	day := newTimeline(parsePeriod(t, "2026-03-09T06:00:00Z", "2026-03-10T06:00:00Z"), hour)
+	for contained, want := range map[float64]string{0.75: "", 0.4: "worse", 0.95: "better"} {
+		s := &kpiSeries{kpi: &collectors.Containment, scale: scaleOf(&collectors.Containment), swing: minSwing}
+		s.now = observation{sum: contained * 3000, cases: 3000, days: 1}
+		s.before = observation{sum: 0.6 * 3000, cases: 3000, days: 1}
+		s.usual = observation{sum: 0.85 * 2000, cases: 2000, days: 0.7}
+		assert.Equal(t, want, day.verdict(s, 10), "containment of %v", contained)
+	}
+}
