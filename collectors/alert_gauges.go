@@ -9,14 +9,17 @@ import (
 // Gauges for the alerting rules. Like the [BaselineCounters], they belong to no module.
 var (
 	Direction = metric.OneOf("direction", Up, Down)
+	Worsened  = metric.OneOf("worsened", "once", "twice")
 
 	BaselineDeviation = subjectGauge("bot_baseline_deviation",
 		"How far a KPI is from its usual value, as a multiple of what chance and an ordinary bad day explain. It stays at 1 or more "+
 			"for as long as an incident lasts, unless another KPI's incident explains it.", Direction)
 	IncidentExplained = subjectGauge("bot_incident_explained_deviation",
 		"Deviation of an open incident that another KPI's incident explains, such as an LLM outage. Otherwise 0.", Direction)
+	IncidentWorsening = subjectGauge("bot_incident_worsening_deviation",
+		"1 or more while an open incident is much worse than it was before, and otherwise 0. That can happen twice in an incident.", Worsened)
 	IncidentStart = subjectGauge("bot_incident_start_timestamp_seconds",
-		"Estimated Unix time at which the open incident began, or 0 if there is none.", Direction)
+		"Estimated Unix time at which the open incident began or became much worse, or 0 if there is none.", Direction)
 	IncidentObservations = subjectGauge("bot_incident_observations",
 		"Number of observations, such as chats or ratings, since the open incident began.", Direction)
 	IncidentObserved = subjectGauge("bot_incident_observed",
@@ -40,7 +43,7 @@ var (
 
 	alertGauges = []*metric.Def{
 		BaselineDeviation, BaselineLearning, IncidentStart, IncidentObservations, IncidentObserved, IncidentExpected, IncidentExplained,
-		RecentRate, ThresholdApplies, Silence, SilenceUsual,
+		IncidentWorsening, RecentRate, ThresholdApplies, Silence, SilenceUsual,
 	}
 )
 
@@ -55,7 +58,8 @@ const (
 
 // subjectGauge defines a gauge for each subject of a baseline.
 func subjectGauge(name, help string, more ...metric.Label) *metric.Def {
-	kpi := metric.OneOf(BaselineKPI.Name, append(slices.Clone(BaselineKPI.Values), "evaluation_score")...)
+	gaugesOnly := []string{"evaluation_score", "ratings", "acceptances", "llm_calls", "user_messages"}
+	kpi := metric.OneOf(BaselineKPI.Name, slices.Concat(BaselineKPI.Values, gaugesOnly)...)
 	labels := []metric.Label{kpi, Tool.OrNone(), Segment.OrNone(), baselineOutcome, Evaluator.OrNone()}
 	return metric.Gauge(name, help, append(labels, more...)...)
 }

@@ -16,6 +16,8 @@ const (
 	// DetectorsSection holds the other profiles, the detectors of all subjects, the signals of the bots and the refusals at
 	// the bounds. Releases up to 0.7.0 do not write it.
 	DetectorsSection = "detectors"
+	// WorseningsSection completes the detectors, in the same order. Releases up to 0.8.0 do not write it.
+	WorseningsSection = "worsenings"
 )
 
 // savedSubject is a subject as of a snapshot.
@@ -52,7 +54,12 @@ func (p *profiles) sections() []codec.Section {
 	shown := maps.Clone(p.shown)
 	refused := codec.NewWriter(nil)
 	p.refused.Save(refused)
-	return []codec.Section{baselines, {Name: DetectorsSection, Version: moduleVersion, Write: func(w *codec.Writer) {
+	worsenings := codec.Section{Name: WorseningsSection, Version: moduleVersion, Write: func(w *codec.Writer) {
+		for i := range all {
+			all[i].SaveWorsenings(w)
+		}
+	}}
+	return []codec.Section{baselines, worsenings, {Name: DetectorsSection, Version: moduleVersion, Write: func(w *codec.Writer) {
 		saveProfiles(w, others)
 		for i := range all {
 			all[i].SaveDetectors(w)
@@ -101,28 +108,41 @@ func (p *profiles) restore(has func(section string) bool, read sectionReader) er
 	if err != nil || p.undetected {
 		return err
 	}
-	return read(DetectorsSection, moduleVersion, func(r *codec.Reader) {
+	err = read(DetectorsSection, moduleVersion, func(r *codec.Reader) {
 		loaded = append(loaded, p.loadProfiles(r)...)
-		for _, s := range loaded {
-			s.LoadDetectors(r)
-		}
-		p.series.addIncidents(p.sessions.Clock())
-		if !r.More() { // the first form of the section ends here
-			return
-		}
-		for _, s := range loaded {
-			s.restartIn = r.Uint()
-			s.FailurePairs = r.Uint()
-			for range r.Len(2) {
-				s.untested = append(s.untested, untestedHour{r.Int(), r.Uint()})
-			}
-		}
-		for range r.Len(2) {
-			bot := r.String()
-			p.shown[bot] = evidence(r.Uint())
-		}
-		p.refused.Load(r)
+		p.loadDetectors(r, loaded)
 	})
+	if err == nil && has(WorseningsSection) {
+		err = read(WorseningsSection, moduleVersion, func(r *codec.Reader) {
+			for _, s := range loaded {
+				s.LoadWorsenings(r)
+			}
+		})
+	}
+	p.series.addIncidents(p.sessions.Clock())
+	return err
+}
+
+// loadDetectors reads the part of the DetectorsSection that follows its profiles.
+func (p *profiles) loadDetectors(r *codec.Reader, loaded []*subject) {
+	for _, s := range loaded {
+		s.LoadDetectors(r)
+	}
+	if !r.More() { // the first form of the section ends here
+		return
+	}
+	for _, s := range loaded {
+		s.restartIn = r.Uint()
+		s.FailurePairs = r.Uint()
+		for range r.Len(2) {
+			s.untested = append(s.untested, untestedHour{r.Int(), r.Uint()})
+		}
+	}
+	for range r.Len(2) {
+		bot := r.String()
+		p.shown[bot] = evidence(r.Uint())
+	}
+	p.refused.Load(r)
 }
 
 // loadProfiles reads the output of saveProfiles. The result includes the subjects that this release does not keep.
@@ -161,4 +181,5 @@ func (p *profiles) adopt(old *profiles) {
 		p.add(s)
 	}
 	p.series.incidents = old.series.incidents
+	p.series.worsenings = old.series.worsenings
 }

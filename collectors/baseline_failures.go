@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
@@ -15,9 +16,6 @@ const (
 	// failuresPerPeer is the number of a chat's failures that are tested for each recent chat that had as many. It is
 	// lower if such chats are usual, because two of them would often coincide.
 	failuresPerPeer, failuresPerUsualPeer = 20, 3
-	// maxLearnedFailures is the number of a chat's failures that a profile learns. The report history has no chat IDs, so
-	// its seeds agree with the counted observations only up to this number.
-	maxLearnedFailures = 50
 )
 
 const untestedHistory = int64(7 * 24 * time.Hour)
@@ -46,9 +44,11 @@ func (list *untestedHours) since(at int64) untestedHours {
 
 // observeFailure observes an event that failed, and limits the influence of its chat.
 func (p *profiles) observeFailure(s *subject, f *session.Fact, count uint32) {
-	n, peers := p.sessions.AddFailure(f, s.item, maxLearnedFailures, s.retryPause(f.Clock))
+	n, peers := p.sessions.AddFailure(f, s.item, baseline.MaxRepeats, s.retryPause(f.Clock))
 	switch {
-	case n > maxLearnedFailures:
+	case n > MaxFailuresPerChat && s.LacksSuccesses(f.Clock):
+		s.Observe(f.Clock, count, 1)
+	case n > baseline.MaxRepeats:
 		s.untested.add(f.Clock, 0)
 	case n > MaxFailuresPerChat && s.hasEnoughPeers(n, peers, f.Clock):
 		s.FailurePairs += n - 1
@@ -95,7 +95,10 @@ func (s *subject) hasEnoughPeers(n uint64, peers float64, clock int64) bool {
 func (s *subject) thresholdApplies(now int64) bool {
 	l := s.learner
 	applies := s.At(now).ThresholdApplies(now)
-	if !applies || !l.capped {
+	if twin := s.twin(); twin != nil && applies {
+		return twin.At(now).ThresholdApplies(now)
+	}
+	if !applies || !l.Repeats {
 		return applies
 	}
 	from := now - int64(l.Threshold.Window)

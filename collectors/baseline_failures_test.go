@@ -2,6 +2,7 @@ package collectors
 
 import (
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -78,6 +79,49 @@ func TestSlowRetriesAreAnIncidentOnlyIfNothingSucceeds(t *testing.T) {
 	}
 }
 
+func TestSharedChatIDsDoNotHideAnOutage(t *testing.T) {
+	for subject, c := range repeatable {
+		for name, v := range map[string]struct{ ids, usualErrors, errors, withinMinutes int }{ // errors in 100 calls
+			"five workers":           {5, 2, 100, 15},
+			"one ID":                 {1, 2, 100, 15},
+			"one ID, partial outage": {1, 2, 40, 30},
+			"one ID without errors":  {1, 0, 100, 130},
+		} {
+			t.Run(subject+", "+name, func(t *testing.T) {
+				r := newBaselineRun(Defaults())
+				run := func(minutes, errors int) {
+					for range 3 * minutes {
+						e := c.good
+						if r.ids*errors%100 < errors {
+							e = c.bad
+						}
+						r.wait(20 * time.Second)
+						r.send("worker"+strconv.Itoa(r.ids/3%v.ids), e)
+					}
+				}
+				run(3*24*60, v.usualErrors)
+				require.Empty(t, r.gauge(IncidentStart, 0))
+				run(v.withinMinutes, v.errors)
+				require.Contains(t, r.gauge(IncidentStart, 0), subject+" up")
+				r.set = r.restarted(t).set
+				run(30*60, v.errors)
+				require.Contains(t, r.gauge(IncidentStart, 0), subject+" up", "on the second day")
+				run(6*60, v.usualErrors)
+				require.Empty(t, r.gauge(IncidentStart, 0), "after the fix")
+			})
+		}
+	}
+}
+
+func TestRetriesOfARareToolAreNoLaunch(t *testing.T) {
+	r := newBaselineRun(Defaults())
+	r.chat(24*20, day/20, callOf("refund", ""))
+	for days := 1; days <= 10; days++ {
+		r.chat(20, day/20, times(10, callOf("refund", "timeout"))...)
+		require.Contains(t, r.gauge(IncidentStart, 0), "tool_errors refund up", "after %d days", days)
+	}
+}
+
 func TestPauseBetweenFailingChatsIsNoRecovery(t *testing.T) {
 	good := times(10, callOf("search", ""))
 	r := newBaselineRun(Defaults())
@@ -133,9 +177,10 @@ func TestLateRatingsAreCapped(t *testing.T) {
 	r.send("c", userMessage, thumbDown, chatEnd)
 	for range 3 {
 		r.wait(day)
+		r.send("other", thumbUp)
 		r.send("c", times(20, thumbDown)...)
 	}
-	require.Equal(t, "50 of 50", r.observed("negative_feedback"))
+	require.Equal(t, "50 of 53", r.observed("negative_feedback"))
 }
 
 func TestCapOnCalls(t *testing.T) {
@@ -151,10 +196,11 @@ func TestCapOnCalls(t *testing.T) {
 		"lasts while the chat is open": {func(r *baselineRun) {
 			for range 6 {
 				r.send("c", userMessage)
+				r.send("other", callOf("search", ""))
 				r.send("c", failed[:10]...)
 				r.wait(20 * time.Minute)
 			}
-		}, "50 of 50"},
+		}, "50 of 56"},
 		"outlasts the idle timeout if other calls succeed": {func(r *baselineRun) {
 			r.send("c", failed...)
 			r.wait(2 * time.Hour)

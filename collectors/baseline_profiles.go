@@ -10,8 +10,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Each kind of profile has its own bound, so that tools and segments cannot displace a bot's profiles. The user messages have
-// none, because they have only one profile for each bot and channel.
+// Each kind of profile has its own bound, so that tools and segments cannot displace a bot's profiles. The other profiles
+// without counters have none, because each bot and channel has only a few.
 const (
 	maxBotProfiles       = 8000 // enough for all bots and channels that fit into the default Config.MaxSeries
 	maxItemProfiles      = 8000 // for tools and segments
@@ -58,6 +58,7 @@ type learner struct {
 	needs, changesWith evidence           // see Measure
 	shownBy            *metric.Def        // see Measure
 	count, sum         Tally              // the denominator and the numerator of the measure
+	twin               *learner           // see Baseline.twinOf; may be nil
 	limit              *metric.LabelLimit // limits the items; nil if the baseline has none
 	quota              *quota
 	byPair             []*subject
@@ -75,10 +76,11 @@ type subject struct {
 	learner *learner
 	start   int64 // stream time at which the series were created
 	*baseline.Subject
-	hasIncidentSeries [baseline.MaxTests]bool
-	restartIn         uint64 // if not 0, the number of chats after which the profile starts again
-	untested          untestedHours
-	seeds             *baseline.Profile // until Set.StartBaselines, the seeds that complete a stored profile
+	hasIncidentSeries  [baseline.MaxTests]bool
+	hasWorseningSeries [baseline.MaxWorsenings]bool
+	restartIn          uint64 // if not 0, the number of chats after which the profile starts again
+	untested           untestedHours
+	seeds              *baseline.Profile // until Set.StartBaselines, the seeds that complete a stored profile
 }
 
 func newProfiles(modules []*Module, pairs *metric.Pairs, sessions *session.State) *profiles {
@@ -109,6 +111,9 @@ func (p *profiles) addLearner(b *Baseline, m *Measure, limit *metric.LabelLimit)
 		l.sum = *sum
 	}
 	p.learners = append(p.learners, l)
+	if b.twinOf != nil {
+		p.learner(b.twinOf.Name, "").twin = l
+	}
 	for _, kind := range l.kinds {
 		p.byKind[kind] = append(p.byKind[kind], l)
 	}
@@ -188,6 +193,10 @@ func (p *profiles) observeEvent(l *learner, f *session.Fact) {
 	if count == 0 && sum == 0 || l.GaugesOnly && p.undetected {
 		return
 	}
+	isOptional := l.Presence || l.twinOf != nil // many bots never send the events that these baselines add up
+	if isOptional && sum == 0 && l.find(subjectKey{pair: f.Pair}) == nil {
+		return
+	}
 	item := f.Tool
 	if l.count.Item != nil {
 		item = l.count.Item(f)
@@ -196,9 +205,12 @@ func (p *profiles) observeEvent(l *learner, f *session.Fact) {
 	if s == nil || !p.isReported(s, f.Clock) {
 		return
 	}
-	if l.capped && sum > 0 {
+	if l.Repeats && sum > 0 {
 		p.observeFailure(s, f, uint32(count))
 		return
+	}
+	if l.Repeats {
+		p.sessions.AddSuccess(f, s.item)
 	}
 	s.Observe(f.Clock, uint32(count), uint32(sum))
 }
@@ -226,6 +238,7 @@ func (p *profiles) admit(l *learner, pair metric.Pair, item string) *subject {
 func (p *profiles) create(l *learner, key subjectKey, start int64) *subject {
 	bot, channel := p.pairs.Labels(key.pair)
 	s := &subject{subjectKey: key, learner: l, start: start, Subject: p.monitor.Add(&l.Spec, bot, channel)}
+	s.Whole = kpiOfOutcome[l.outcome]
 	p.add(s)
 	return s
 }

@@ -53,7 +53,7 @@ func (p *profiles) seed(l *learner, pair metric.Pair, seed BaselineSeed) {
 		return
 	}
 	// Release 0.7.0 ignored a chat after two failures, so its usual rates can be too low.
-	if s := l.find(subjectKey{pair, seed.Item}); s != nil && l.capped {
+	if s := l.find(subjectKey{pair, seed.Item}); s != nil && l.Repeats {
 		if s.seeds == nil {
 			s.seeds = baseline.NewProfile(l.Scale)
 		}

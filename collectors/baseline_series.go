@@ -15,14 +15,15 @@ const MaxBaselineSeries = 98_000
 // baselineSeries identifies a series of one of the [BaselineMetrics].
 type baselineSeries struct {
 	*subject
-	variant int // index of the test or of the onset, if the metric has such a label
+	variant int // index of the test, the worsening or the onset, if the metric has such a label
 }
 
 // seriesLists holds the series of the [BaselineMetrics]. Several metrics share each list.
 type seriesLists struct {
-	counters, tests, incidents []baselineSeries
-	bots, thresholds, rates    []baselineSeries
-	silences, onsets           []baselineSeries
+	counters, tests         []baselineSeries
+	incidents, worsenings   []baselineSeries
+	bots, thresholds, rates []baselineSeries
+	silences, onsets        []baselineSeries
 }
 
 // add lists the series that a subject has from the start.
@@ -33,23 +34,39 @@ func (lists *seriesLists) add(s *subject) {
 		}
 	}
 	l := s.learner
-	isTested := len(l.Tests) > 0
+	if l.twinOf != nil {
+		return
+	}
+	isKPI := !l.Presence && !l.Volume
 	hasThreshold := l.Threshold.Value > 0
 	addIf(!l.GaugesOnly, &lists.counters, 1)
-	addIf(isTested, &lists.tests, len(l.Tests))
-	addIf(isTested && len(l.Per) == 0, &lists.bots, 1)
+	addIf(true, &lists.tests, len(l.Tests))
+	addIf(isKPI && len(l.Per) == 0, &lists.bots, 1)
 	addIf(hasThreshold, &lists.thresholds, 1)
 	addIf(hasThreshold && l.Scale == baseline.Rate, &lists.rates, 1)
-	addIf(!isTested, &lists.silences, 1)
-	addIf(!isTested, &lists.onsets, len(SilenceOnset.Values))
+	addIf(l.Volume, &lists.silences, 1)
+	addIf(l.Volume, &lists.onsets, len(SilenceOnset.Values))
 }
 
-// addIncidents lists the tests that have found their first incident by now. Their series stay after it has ended.
+// addIncidents lists the tests that have found their first incident or worsening by now. Their series stay after it has ended.
 func (lists *seriesLists) addIncidents(now int64) {
 	for _, s := range lists.tests {
-		if !s.hasIncidentSeries[s.variant] && s.At(now).HasHadIncident(s.variant) {
-			s.hasIncidentSeries[s.variant] = true
-			lists.incidents = append(lists.incidents, s)
+		lists.addIncidentsOf(s, s.At(now))
+		if twin := s.twin(); twin != nil && s.variant == 0 {
+			lists.addIncidentsOf(s, twin.At(now))
+		}
+	}
+}
+
+func (lists *seriesLists) addIncidentsOf(s baselineSeries, detected *baseline.Subject) {
+	if !s.hasIncidentSeries[s.variant] && detected.HasHadIncident(s.variant) {
+		s.hasIncidentSeries[s.variant] = true
+		lists.incidents = append(lists.incidents, s)
+	}
+	for i := range baseline.MaxWorsenings {
+		if !s.hasWorseningSeries[i] && detected.HasWorsened(i) {
+			s.hasWorseningSeries[i] = true
+			lists.worsenings = append(lists.worsenings, baselineSeries{s.subject, i})
 		}
 	}
 }
@@ -63,7 +80,8 @@ func (s *Set) AnticipateIncidents(now int64) {
 }
 
 func (lists *seriesLists) remove(s *subject) {
-	for _, list := range []*[]baselineSeries{&lists.counters, &lists.tests, &lists.incidents, &lists.bots, &lists.thresholds, &lists.rates} {
+	all := []*[]baselineSeries{&lists.counters, &lists.tests, &lists.incidents, &lists.worsenings, &lists.bots, &lists.thresholds, &lists.rates}
+	for _, list := range all {
 		*list = slices.DeleteFunc(*list, func(series baselineSeries) bool { return series.subject == s })
 	}
 }
@@ -82,7 +100,7 @@ func (p *profiles) newFamilies() []*baselineFamily {
 		return &baselineFamily{p, d, &p.series.counters, func(s baselineSeries, _ int64) float64 { return field(s.Totals()) }}
 	}
 	status := func(d *metric.Def, list *[]baselineSeries, field func(baseline.Status) float64) *baselineFamily {
-		return &baselineFamily{p, d, list, func(s baselineSeries, now int64) float64 { return field(s.Status(s.variant, now)) }}
+		return &baselineFamily{p, d, list, func(s baselineSeries, now int64) float64 { return field(s.status(s.variant, now)) }}
 	}
 	gauge := func(d *metric.Def, list *[]baselineSeries, value func(baselineSeries, int64) float64) *baselineFamily {
 		return &baselineFamily{p, d, list, value}
@@ -103,6 +121,7 @@ func (p *profiles) newFamilies() []*baselineFamily {
 			silence := s.Silence(now)
 			return [...]float64{silence.Usual, silence.Interrupted, silence.Initial}[s.variant]
 		}),
+		gauge(IncidentWorsening, &p.series.worsenings, func(s baselineSeries, now int64) float64 { return s.status(0, now).Worsened[s.variant] }),
 		status(IncidentExplained, incidents, func(s baseline.Status) float64 { return s.Explained }),
 		gauge(ThresholdApplies, &p.series.thresholds, func(s baselineSeries, now int64) float64 {
 			return float64(oneIf(s.thresholdApplies(now)))
@@ -173,7 +192,7 @@ func (f *baselineFamily) Labels(dst []string, i int) []string {
 			value = l.outcome
 		case label.Name == Direction.Name:
 			value = l.Direction(l.Tests[s.variant])
-		case label.Name == SilenceOnset.Name:
+		case label.Name == SilenceOnset.Name || label.Name == Worsened.Name:
 			value = label.Values[s.variant]
 		case l.isPer(&label):
 			value = s.item

@@ -2,6 +2,7 @@ package collectors
 
 import (
 	"slices"
+	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -20,7 +21,7 @@ type Baseline struct {
 	GaugesOnly bool
 
 	kinds  []event.Kind // kinds of the events that are observed; empty if closed chats are observed instead
-	capped bool         // a chat can have many failures, so profiles.observeFailure limits its influence
+	twinOf *Baseline    // see baseline_twins.go
 }
 
 // Measure is a quotient that a [Baseline] learns. Its denominator counts the observations, and its numerator sums
@@ -45,9 +46,19 @@ func (b *Baseline) Direction(test baseline.Test) string {
 
 // Shorthands for the declarations of baselines.
 var (
-	onlyWorse = []baseline.Test{baseline.Worse}
-	llmOutage = []string{"llm_errors"}
+	onlyWorse    = []baseline.Test{baseline.Worse}
+	onlyCollapse = []baseline.Test{baseline.Collapse}
+	llmOutage    = []string{"llm_errors"}
 )
+
+// presence completes the declaration of a baseline that notices when the events of one tally no longer follow those of another.
+func presence(spec baseline.Spec, events, per *Tally, kinds ...event.Kind) *Baseline {
+	spec.Scale = baseline.Rate
+	spec.Tests = onlyCollapse
+	spec.Presence = true
+	spec.Aftermath = time.Hour
+	return &Baseline{Spec: spec, Measures: []Measure{{KPI: KPI{}.perChat(events, per)}}, GaugesOnly: true, kinds: kinds}
+}
 
 // Metrics that compare KPIs with their usual values. They belong to no module.
 var (

@@ -1,6 +1,7 @@
 package collectors
 
 import (
+	"cmp"
 	"fmt"
 	"hash/crc32"
 	"maps"
@@ -35,7 +36,7 @@ func (r *baselineRun) send(chat string, events ...event.Event) {
 	for _, e := range events {
 		r.ids++
 		e.ID, e.Message = strconv.Itoa(r.ids), strconv.Itoa(r.ids)
-		e.Bot, e.Channel, e.Chat = "b"+e.Bot, "web", chat
+		e.Bot, e.Channel, e.Chat = "b"+e.Bot, cmp.Or(e.Channel, "web"), chat
 		r.set.Apply(r.stored, &e, nil)
 	}
 }
@@ -87,11 +88,11 @@ func TestBaselinesAreDeclaredConsistently(t *testing.T) {
 	var outcomes []string
 	for _, l := range New(Defaults()).profiles.learners {
 		require.Equal(t, !l.GaugesOnly, slices.Contains(BaselineKPI.Values, l.Name), l.Name)
-		require.Equal(t, len(l.Tests) > 0, slices.Contains(BaselineDeviation.Label("kpi").Values, l.Name), l.Name)
+		require.Equal(t, l.twinOf == nil, slices.Contains(BaselineDeviation.Label("kpi").Values, l.Name), l.Name)
 		if l.outcome != "" {
 			outcomes = append(outcomes, l.outcome)
 		}
-		if l.capped {
+		if l.Repeats {
 			require.Len(t, l.kinds, 1, "failures are counted by event kind")
 			require.False(t, cappedKinds[l.kinds[0]], "%s shares its failures with another baseline", l.Name)
 			cappedKinds[l.kinds[0]] = true

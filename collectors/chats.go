@@ -118,11 +118,11 @@ var (
 var (
 	FallbackBaseline = &Baseline{
 		Spec: baseline.Spec{
-			Name: "fallback", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Causes: llmOutage, Aftermath: time.Hour,
-			Threshold: baseline.Threshold{Value: 0.2, Window: time.Hour, Exempts: baseline.FewChats},
+			Name: "fallback", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Repeats: true, Causes: llmOutage, Aftermath: time.Hour,
+			Threshold: baseline.Threshold{Value: 0.2, Window: time.Hour},
 		},
 		Measures: []Measure{{KPI: FallbackRate, needs: hasFallbacks, shownBy: Fallbacks}},
-		kinds:    []event.Kind{event.MessageBot}, capped: true,
+		kinds:    []event.Kind{event.MessageBot},
 	}
 	AbandonmentBaseline = &Baseline{
 		Spec: baseline.Spec{

@@ -46,7 +46,7 @@ const optionalSuffix = "_optional"
 func IsOptionalSection(section string) bool {
 	return optionalSections[section] != nil || section == slotsSection || section == session.VisitsSection ||
 		section == session.HandledSection || section == session.FailuresSection || section == BaselinesSection ||
-		section == DetectorsSection || strings.HasSuffix(section, optionalSuffix)
+		section == DetectorsSection || section == WorseningsSection || strings.HasSuffix(section, optionalSuffix)
 }
 
 // optionalState returns the metric that is saved in the named optional section.

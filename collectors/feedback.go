@@ -79,11 +79,12 @@ var (
 // FeedbackBaseline observes the first rating of each response, unless it is neutral.
 var FeedbackBaseline = &Baseline{
 	Spec: baseline.Spec{
-		Name: "negative_feedback", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Causes: llmOutage, Aftermath: time.Hour,
-		Threshold: baseline.Threshold{Value: 0.4, Window: 24 * time.Hour, Exempts: baseline.FewChats},
+		Name: "negative_feedback", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Repeats: true,
+		Causes: llmOutage, Aftermath: time.Hour,
+		Threshold: baseline.Threshold{Value: 0.4, Window: 24 * time.Hour},
 	},
 	Measures: []Measure{{KPI: NegativeFirstShare.perChat(firstNegatives, firstThumbs)}},
-	kinds:    []event.Kind{event.FeedbackGiven}, capped: true,
+	kinds:    []event.Kind{event.FeedbackGiven},
 }
 
 // The numerators and denominators of the KPIs for a single chat.

@@ -98,6 +98,29 @@ var HandoverBaseline = &Baseline{
 	kinds:    event.KindsWithRole(event.UserActs),
 }
 
+// engagedHandoverBaseline leaves out the chats without a user message, which crawlers can start in any number. It cannot replace
+// HandoverBaseline, because some bots have only buttons or report no messages.
+var engagedHandoverBaseline = &Baseline{
+	Spec: baseline.Spec{
+		Name: "engaged_handover", Scale: baseline.Rate, Tests: HandoverBaseline.Tests, Lags: true, Staffed: true,
+		Causes: llmOutage, Aftermath: time.Hour,
+		Threshold: baseline.Threshold{Window: HandoverBaseline.Threshold.Window},
+	},
+	Measures:   []Measure{{KPI: KPI{}.perChat(requestsAfterMessage, firstMessages), needs: hasHandovers, shownBy: HandoverChats}},
+	GaugesOnly: true, twinOf: HandoverBaseline,
+	kinds: []event.Kind{event.MessageUser, event.HandoverRequested},
+}
+
+// AcceptancesBaseline notices if human agents no longer accept takeover requests at a time when they usually do.
+var AcceptancesBaseline = presence(baseline.Spec{Name: "acceptances", Staffed: true, Causes: []string{"llm_errors", "handover"}},
+	acceptedRequests, firstTakeovers, event.HandoverRequested, event.HandoverAccepted, event.MessageOperator)
+
+// The tallies that only the baselines read.
+var (
+	requestsAfterMessage = EventTally("requests_after_message", func(f *session.Fact) bool { return f.FirstRequest && f.UserMessages > 0 })
+	firstTakeovers       = EventTally("first_takeovers", func(f *session.Fact) bool { return f.FirstRequest && f.Via == event.ViaTakeover })
+)
+
 // The numerators and denominators of the KPIs for a single chat.
 var (
 	allRequests      = kindTally("handover_requests", event.HandoverRequested)
@@ -164,7 +187,7 @@ func newHandover(d deps) *Module {
 			UsersHandoverRate, ChatsHandoverRate, ChatsWithRequests, ChatsWithoutRequests,
 			DirectRequests, RequestsAfterFailure, RequestsByButton, WaitForOperator, UnansweredRequests,
 		},
-		Baselines:   []*Baseline{HandoverBaseline},
+		Baselines:   []*Baseline{HandoverBaseline, engagedHandoverBaseline, AcceptancesBaseline},
 		Breakdowns:  []Breakdown{requestTable},
 		ChatColumns: []KPI{countOf(All(HandoverRequests)).perChat(allRequests, nil)},
 		Headlines:   []KPI{WaitingNow, ChatsHandoverRate, ChatsWithRequests, WaitForOperator},

@@ -3,8 +3,10 @@ package collectors
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
@@ -117,4 +119,64 @@ func TestHandoverBaselineObservesTheFirstRequestAtOnce(t *testing.T) {
 	assert.Equal(t, "1 of 1", r.observed("handover"))
 	r.send("starts with a request", request, chatEnd)
 	assert.Equal(t, "2 of 2", r.observed("handover"))
+}
+
+func TestEmptyChatsNeitherHideARiseInHandoversNorCauseAFall(t *testing.T) {
+	crawler := event.Event{Kind: event.ChatStarted}
+	r := newBaselineRun(Defaults())
+	run := func(hours, percent, crawlers int) {
+		for range hours {
+			r.chat(crawlers, 0, crawler)
+			r.mix(time.Hour, percent, []event.Event{userMessage, handover, chatEnd}, []event.Event{userMessage, botMessage, chatEnd})
+		}
+	}
+	run(9*24, 10, 0)
+	run(12, 10, 600)
+	require.Empty(t, r.alerting())
+
+	observations := baselineValues(r.set, BaselineObservations)["handover"]
+	run(3, 60, 600)
+	require.Equal(t, []string{"handover up"}, r.alerting())
+	require.InDelta(t, 0.6, r.gauge(IncidentObserved, 0)["handover up"]/r.gauge(IncidentObservations, 0)["handover up"], 0.05)
+	require.Equal(t, observations+3*630, baselineValues(r.set, BaselineObservations)["handover"], "the counters have all chats")
+
+	result, err := r.set.Relearn(BaselineFilter{Bot: "b", KPI: "handover"})
+	require.NoError(t, err)
+	require.Equal(t, Relearned{Baselines: 1, Incidents: 1, Channels: []string{"web"}, KPIs: []string{"handover"}}, result)
+	require.Empty(t, r.alerting())
+}
+
+func TestBotWithoutMessagesHasHandoverIncidents(t *testing.T) {
+	started := event.Event{Kind: event.ChatStarted}
+	for percent, want := range map[int]string{60: "handover up", 0: "handover down"} {
+		r := newBaselineRun(Defaults())
+		r.mix(9*day, 10, []event.Event{started, handover}, []event.Event{started})
+		r.mix(day, percent, []event.Event{started, handover}, []event.Event{started})
+		require.Equal(t, []string{want}, r.alerting())
+	}
+}
+
+func TestIdleHelpDeskIsAnIncidentOnlyInItsOpeningHours(t *testing.T) {
+	takeover := event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover}
+	r := newBaselineRun(Defaults())
+	run := func(length time.Duration, agentsWork bool) {
+		for range length / (10 * time.Minute) {
+			at := time.Unix(0, r.stored).UTC()
+			chat := []event.Event{takeover, chatEnd}
+			if agentsWork && at.Weekday() != time.Saturday && at.Weekday() != time.Sunday && at.Hour() >= 8 && at.Hour() < 18 {
+				chat = []event.Event{takeover, {Kind: event.HandoverAccepted}, chatEnd}
+			}
+			r.chat(1, 10*time.Minute, chat...)
+		}
+	}
+	r.stored = time.Date(2026, time.January, 5, 9, 0, 0, 0, time.UTC).UnixNano() // a Monday
+	run(22*day, true)
+	require.NotContains(t, baselineValues(r.set, IncidentStart), "acceptances down", "there has never been an incident")
+
+	for _, length := range []time.Duration{4 * time.Hour, 18 * time.Hour, 4 * day} {
+		run(length, false)
+		require.Equal(t, []string{"acceptances down"}, r.alerting(), "after %s more", length)
+	}
+	run(day+4*time.Hour, true)
+	require.Empty(t, r.alerting())
 }

@@ -142,7 +142,9 @@ func TestCheckpointWithoutDetectorsKeepsItsCountersAndIncident(t *testing.T) {
 	r.chat(3*24*6, 10*time.Minute, healthyChat...)
 	r.chat(100, 2*time.Minute, llmDownChat...)
 	counters := baselineValues(r.set, BaselineExpected)
-	released := slices.DeleteFunc(encodeSections(r.set.Sections()), func(s RawSection) bool { return s.Name == DetectorsSection })
+	released := slices.DeleteFunc(encodeSections(r.set.Sections()), func(s RawSection) bool {
+		return s.Name == DetectorsSection || s.Name == WorseningsSection
+	})
 	r.set = New(Defaults())
 	require.NoError(t, r.set.Restore(released))
 	requireSameSections(t, released, encodeSections(r.set.Sections())) // a command that does not seed leaves that to the exporter
@@ -165,7 +167,7 @@ func TestFirstFormOfTheDetectorsKeepsItsIncident(t *testing.T) {
 	r := newTrainedRun(Defaults())
 	r.chat(100, time.Second, toolFailure...)
 	r.chat(1, time.Minute, userMessage)
-	saved := encodeSections(r.set.Sections())
+	saved := slices.DeleteFunc(encodeSections(r.set.Sections()), func(s RawSection) bool { return s.Name == WorseningsSection })
 	for i, s := range saved {
 		if s.Name == BaselinesSection || s.Name == DetectorsSection {
 			var err error

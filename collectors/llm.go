@@ -75,17 +75,23 @@ var (
 // LLMErrorBaseline observes the calls to all models together.
 var LLMErrorBaseline = &Baseline{
 	Spec: baseline.Spec{
-		Name: "llm_errors", Scale: baseline.Rate, Tests: onlyWorse, Shared: true,
+		Name: "llm_errors", Scale: baseline.Rate, Tests: onlyWorse, Repeats: true,
 		Threshold: baseline.Threshold{Value: 0.1, Window: 6 * time.Hour},
 	},
 	Measures: []Measure{{KPI: FailedLLMCalls}},
-	kinds:    []event.Kind{event.LLMCalled}, capped: true,
+	kinds:    []event.Kind{event.LLMCalled},
 }
+
+// LLMCallsBaseline notices if the bot keeps answering, but no longer reports LLM calls. A user's messages to a human agent need no
+// call, so it does not observe those.
+var LLMCallsBaseline = presence(baseline.Spec{Name: "llm_calls", Bursts: true, Causes: []string{"fallback", "abandonment"}},
+	modelCalls, botAnswers, event.LLMCalled, event.MessageBot)
 
 // The numerators and denominators of the KPIs for a single chat.
 var (
 	modelCalls       = kindTally("model_calls", event.LLMCalled)
 	failedModelCalls = EventTally("failed_model_calls", func(f *session.Fact) bool { return f.Kind == event.LLMCalled && f.Error != "" })
+	botAnswers       = EventTally("bot_answers", func(f *session.Fact) bool { return f.Kind == event.MessageBot && f.IsFirstAnswer })
 	unpricedCalls    = EventTally("unpriced_calls", isUnpriced)
 	inputTokens      = &Tally{Name: "input_tokens", OfEvent: func(f *session.Fact) int64 { return int64(f.Tokens.Input) }}
 	outputTokens     = &Tally{Name: "output_tokens", OfEvent: func(f *session.Fact) int64 { return int64(f.Tokens.Output) }}
@@ -158,7 +164,7 @@ func newLLM(d deps) *Module {
 		},
 		Signals:    []Signal{signal("LLM calls", All(LLMCalls), LLMDuration, LLMCost, LLMUnpricedCalls).reveals(AspectCost)},
 		KPIs:       []KPI{AllLLMCalls, FailedLLMCalls, MeanLLMCallDuration, Cost, UnpricedCalls},
-		Baselines:  []*Baseline{LLMErrorBaseline},
+		Baselines:  []*Baseline{LLMErrorBaseline, LLMCallsBaseline},
 		Breakdowns: []Breakdown{modelTable},
 		ChatColumns: []KPI{
 			countOf(All(LLMInputTokens)).perChat(inputTokens, nil),

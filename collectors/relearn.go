@@ -12,6 +12,9 @@ import (
 // BaselineFilter selects baselines by their labels. Except for Bot, an empty field matches all baselines.
 type BaselineFilter struct{ Bot, Channel, KPI, Tool, Segment, Evaluator string }
 
+// MissingEvents is a value of BaselineFilter.KPI that selects all baselines of events that can stop arriving.
+const MissingEvents = "missing_events"
+
 // Relearned describes the result of [Set.Relearn].
 type Relearned struct {
 	Baselines, Incidents int
@@ -25,7 +28,7 @@ var kpiOfOutcome = map[string]string{"escalated": "handover", "abandoned": "aban
 // it changes nothing and returns an error. Otherwise, the Set must only be saved afterwards.
 func (s *Set) Relearn(f BaselineFilter) (Relearned, error) {
 	p := s.profiles
-	selected := slices.Clone(p.subjects)
+	selected := slices.DeleteFunc(slices.Clone(p.subjects), func(s *subject) bool { return s.learner.twinOf != nil })
 	names := []string{f.Bot, f.Channel, f.KPI, f.Tool, f.Segment, f.Evaluator}
 	for i, label := range []*metric.Label{&metric.Bot, &metric.Channel, &BaselineKPI, &Tool, &Segment, &Evaluator} {
 		if names[i] == "" && label != &metric.Bot {
@@ -38,17 +41,19 @@ func (s *Set) Relearn(f BaselineFilter) (Relearned, error) {
 			return Relearned{}, fmt.Errorf("found no baseline for the %s %q; valid names: %s", label.Name, names[i], valid)
 		}
 	}
-	result := Relearned{Baselines: len(selected), Channels: p.labelValues(&metric.Channel, selected...)}
+	result := Relearned{Channels: p.labelValues(&metric.Channel, selected...)}
 	for _, subject := range selected {
-		result.KPIs = append(result.KPIs, subject.learner.Name)
-		result.Incidents += subject.Reset()
+		closed := subject.Reset()
+		if twin := subject.twin(); twin != nil {
+			closed = max(closed, twin.Reset())
+		}
 		subject.untested = nil
+		result.Baselines++
+		result.Incidents += closed
+		result.KPIs = append(result.KPIs, subject.learner.Name)
 	}
 	slices.Sort(result.KPIs)
 	result.KPIs = slices.Compact(result.KPIs)
-	// BotTrafficStopped also compares with last week's counters, so a discontinued bot must not report a silence at all.
-	isResetTraffic := func(s *subject) bool { return s.learner.Baseline == TrafficBaseline && slices.Contains(selected, s) }
-	p.subjects = slices.DeleteFunc(p.subjects, isResetTraffic)
 	return result, nil
 }
 
@@ -61,6 +66,8 @@ func (p *profiles) labelValues(label *metric.Label, subjects ...*subject) (value
 			values = append(values, bot)
 		case label == &metric.Channel:
 			values = append(values, channel)
+		case label == &BaselineKPI && l.Presence:
+			values = append(values, l.Name, MissingEvents)
 		case label == &BaselineKPI:
 			values = append(values, l.Name, cmp.Or(kpiOfOutcome[l.outcome], l.Name))
 		case l.isPer(label):

@@ -76,6 +76,11 @@ var CSATBaseline = &Baseline{
 	kinds:    []event.Kind{event.CSATSubmitted},
 }
 
+// RatingsBaseline notices if users keep writing, but no ratings arrive. The survey may be shown only after a chat with a human agent.
+var RatingsBaseline = presence(
+	baseline.Spec{Name: "ratings", Staffed: true, Causes: []string{"llm_errors", "fallback", "abandonment", "handover", "acceptances"}},
+	csatVotes, firstMessages, event.CSATSubmitted, event.MessageUser)
+
 // VotesByScore returns the rows of the CSAT distribution as separate KPIs, from the lowest score to the highest.
 func VotesByScore() (list []KPI) {
 	for _, value := range CSATVotes.Label("score").Values {
@@ -152,7 +157,7 @@ func newSatisfaction(d deps) *Module {
 			signal("CSAT survey offers", All(CSATOffered)),
 		},
 		KPIs:       []KPI{AverageCSAT, Votes, SatisfiedUsers, ResponseRate},
-		Baselines:  []*Baseline{CSATBaseline},
+		Baselines:  []*Baseline{CSATBaseline, RatingsBaseline},
 		Breakdowns: []Breakdown{scoreTable},
 		Headlines:  []KPI{AverageCSAT, Votes, ResponseRate},
 	}

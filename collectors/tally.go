@@ -55,6 +55,11 @@ func kindTally(name string, kind event.Kind) *Tally {
 	return EventTally(name, func(f *session.Fact) bool { return f.Kind == kind && !f.IsContinuation })
 }
 
+// firstMessages counts a chat at its first user message.
+var firstMessages = EventTally("first_messages", func(f *session.Fact) bool {
+	return f.Kind == event.MessageUser && !f.IsContinuation && f.UserMessages == 1
+})
+
 // By returns a copy of t with [Tally.Item] set.
 func (t *Tally) By(item func(*session.Fact) string) *Tally {
 	itemized := *t

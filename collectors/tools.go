@@ -33,10 +33,11 @@ var (
 // ToolErrorBaseline observes the calls to each tool.
 var ToolErrorBaseline = &Baseline{
 	Spec: baseline.Spec{
-		Name: "tool_errors", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Threshold: baseline.Threshold{Value: 0.2, Window: time.Hour},
+		Name: "tool_errors", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Repeats: true, DoubtsBadStart: true,
+		Threshold: baseline.Threshold{Value: 0.2, Window: time.Hour},
 	},
 	Per: []metric.Label{Tool}, Measures: []Measure{{KPI: ToolErrorRate}},
-	kinds: []event.Kind{event.ToolCalled}, capped: true,
+	kinds: []event.Kind{event.ToolCalled},
 }
 
 // The numerators and denominators of the KPIs for a single chat.

@@ -153,6 +153,8 @@ func TestReplayAndBackfillWriteTheSameBaselines(t *testing.T) {
 	for _, d := range collectors.BaselineMetrics {
 		subject := `kpi="csat"`
 		switch d {
+		case collectors.IncidentWorsening: // it has no series until an incident becomes much worse
+			continue
 		case collectors.RecentRate:
 			subject = `kpi="handover"`
 		case collectors.Silence, collectors.SilenceUsual:

@@ -20,7 +20,7 @@ var kpiOfAlert = map[string]string{
 	"BotHandoverRateHigh": "handover", "BotHandoverFell": "handover", "BotCSATDropped": "csat", "BotCSATLow": "csat",
 	"BotFallbackRateHigh": "fallback", "BotChatsAbandoned": "abandonment", "BotNegativeFeedbackHigh": "negative_feedback",
 	"BotModelErrorsHigh": "llm_errors", "BotToolErrorsHigh": "tool_errors", "BotSegmentUnhealthy": "segment_outcome",
-	"BotEvaluationScoreDropped": "evaluation_score", "BotTrafficStopped": "user_messages",
+	"BotEvaluationScoreDropped": "evaluation_score", "BotTrafficStopped": "user_messages", "BotEventsMissing": collectors.MissingEvents,
 }
 
 func relearnCommand(app *kingpin.Application) (string, cli.Command) {

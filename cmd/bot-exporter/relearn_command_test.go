@@ -188,7 +188,7 @@ func TestRelearnChangesOnlyTheBaselinesOfACleanlyStoppedExporter(t *testing.T) {
 	require.Equal(t, 1, files, "an older checkpoint could bring the baselines back")
 	for _, sections := range []map[string]string{before, after} {
 		maps.DeleteFunc(sections, func(name, _ string) bool {
-			return name == collectors.BaselinesSection || name == collectors.DetectorsSection
+			return name == collectors.BaselinesSection || name == collectors.DetectorsSection || name == collectors.WorseningsSection
 		})
 	}
 	require.Equal(t, before, after, "the replicas would diverge")
@@ -210,5 +210,6 @@ func TestRelearnKnowsEveryAlertThatReadsABaseline(t *testing.T) {
 			}
 		}
 	}
+	want["BotEventsMissing"] = collectors.MissingEvents // it reads several baselines
 	require.Equal(t, want, kpiOfAlert)
 }

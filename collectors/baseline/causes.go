@@ -7,11 +7,13 @@ import (
 )
 
 const (
-	// simultaneous is the number of minutes by which the incident of an effect can precede that of its cause.
+	// simultaneous is the number of minutes by which the incident of an effect can open before the incident of its cause.
 	simultaneous = 10
-	// sharedReach is the factor between the excess of a shared service and the excess that it explains. It is above 1,
-	// because one failed call can spoil a chat that has several.
-	sharedReach = 3
+	// startError is the number of minutes by which the estimated starts of a cause and of its effect can differ by chance.
+	startError = 3 * minutesPerHour
+	// reach is the factor between the excess of a cause and the excess that it explains. It is above 1, because one failed call
+	// can spoil a chat that has several.
+	reach = 3
 )
 
 // explain marks a new incident if the incident of another KPI has caused it, so that one problem is reported once.
@@ -32,21 +34,43 @@ func (s *Subject) explain(minute int64) {
 			d.close(minute)
 		}
 	}
+	for i := range s.worsenings {
+		if in := &s.worsenings[i].incident; in.isOpen() && !s.hasCause(in, minute) {
+			s.detectors[0].incident.explained = false
+		}
+	}
 }
 
-// hasCause reports whether the subject's incident has a cause whose aftermath lasted until after the given minute.
+// hasCause reports whether an incident of the subject has a cause whose aftermath lasted until after the given minute.
 func (s *Subject) hasCause(effect *incident, minute int64) bool {
 	aftermath := int64(s.spec.Aftermath / time.Minute)
+	explains := func(cause *incident) bool {
+		return cause.wasOpenSince(minute-aftermath) && s.spec.mayResultFrom(effect, cause)
+	}
 	return slices.ContainsFunc(s.monitor.troubled[s.bot], func(other *Subject) bool {
-		cause := &other.detectors[0].incident
-		switch {
-		case !slices.Contains(s.spec.Causes, other.spec.Name):
+		if other.channel != s.channel || !slices.Contains(s.spec.Causes, other.spec.Name) {
 			return false
-		case !cause.wasOpenSince(minute-aftermath) || effect.opened < cause.since-simultaneous:
-			return false
-		case other.spec.Shared:
-			return math.Abs(effect.size()) <= sharedReach*cause.size()
 		}
-		return other.channel == s.channel
+		for i := range other.worsenings {
+			if explains(&other.worsenings[i].incident) {
+				return true
+			}
+		}
+		return explains(&other.detectors[0].incident)
 	})
+}
+
+// mayResultFrom reports whether an incident of the KPI began with a cause that is large enough to explain it.
+func (spec *Spec) mayResultFrom(effect, cause *incident) bool {
+	latestStart := cause.since + startError + int64(spec.Aftermath/time.Minute)
+	if effect.opened < cause.since-simultaneous || effect.since > latestStart {
+		return false
+	}
+	limit := reach * math.Abs(cause.size())
+	if spec.Presence { // all of its events are missing, and its start is only the time of the last event
+		return limit >= 1
+	}
+	// An estimated start can be a day too early, so an incident that opens right after its cause began with it too.
+	beganEarlier := effect.since < cause.since-startError && effect.opened > latestStart
+	return !beganEarlier && math.Abs(effect.size())-effect.sizeError() <= limit
 }

@@ -12,25 +12,48 @@ const (
 	collapseLimit, resumeLimit = 2.2, 4
 )
 
-// watchCollapse looks for a rate that has fallen to almost zero. The argument floor is the lowest usual rate.
-func (d *detector) watchCollapse(latest evidence, floor float64) {
+// collapse holds the parameters of the test for one hour.
+type collapse struct {
+	plausible float64 // the lowest plausible rate
+	cluster   float64 // the number of failures that count as one in collapseLimit and resumeLimit
+	mayDrop   bool    // a lower rate can be an improvement
+}
+
+func (spec *Spec) collapseOf(u *usual) collapse {
+	if !spec.Presence {
+		return collapse{plausible: min(u.floor, maxPlausibleRate), cluster: 1, mayDrop: true}
+	}
+	dispersion := u.variance / variance(u.value)
+	if spec.Bursts {
+		const margin = 1.25 // the measured dispersion is limited
+		return collapse{plausible: u.floor, cluster: margin * dispersion}
+	}
+	// An event that almost always follows is rarely missing by chance.
+	const minCluster = 0.5
+	return collapse{plausible: u.floor, cluster: max(dispersion*(1-u.floor), minCluster)}
+}
+
+// watchCollapse looks for a rate that has fallen to almost zero.
+func (d *detector) watchCollapse(latest evidence, c collapse) {
 	minute := latest.since
-	latest.tolerance = latest.count * min(floor, maxPlausibleRate) // this test uses the field for the plausible failures
-	if d.incident.isOpen() && d.incident.hasResumed(&latest) {
+	latest.tolerance = latest.count * c.plausible // this test uses the field for the plausible failures
+	if d.incident.isOpen() && d.incident.hasResumed(&latest, c.cluster) {
 		d.close(minute)
 		return
 	}
 	current, earlier := &d.runs[0].evidence, &d.runs[1].evidence
 	current.add(&latest)
-	// A rate that has settled on a lower level must collapse from that level.
-	level := min(2*(earlier.observed+1)/(earlier.tolerance+1), 1)
+	level := 1.0
+	if c.mayDrop { // a rate that has settled on a lower level must collapse from that level
+		level = min(2*(earlier.observed+1)/(earlier.tolerance+1), 1)
+	}
 	missing := collapseShare*level*current.tolerance - current.observed
 	if missing <= 0 {
 		earlier.fade(current)
 		*current = evidence{}
 	}
 	lasted := min(float64(minute-current.since)/minutesPerHour, 1) // a busy bot can afford to wait
-	d.report(minute, lasted*max(missing, 0)/collapseLimit, current)
+	d.report(minute, lasted*max(missing, 0)/(collapseLimit*c.cluster), current)
 }
 
 // fade adds the failures of later observations, and gradually forgets the earlier ones.
@@ -42,7 +65,7 @@ func (e *evidence) fade(later *evidence) {
 }
 
 // hasResumed reports whether the failures have returned, or their absence has become usual.
-func (in *incident) hasResumed(latest *evidence) bool {
+func (in *incident) hasResumed(latest *evidence, cluster float64) bool {
 	r := &in.recovery
 	r.add(latest)
 	returned := r.observed - 2*collapseShare*r.tolerance
@@ -50,5 +73,5 @@ func (in *incident) hasResumed(latest *evidence) bool {
 		in.relapse()
 	}
 	isUsual := r.span > maxIdle
-	return returned > resumeLimit || isUsual
+	return returned > resumeLimit*cluster || isUsual
 }

@@ -18,9 +18,17 @@ func (s *Subject) Snapshot() Snapshot {
 	return Snapshot{s.profile, s.state}
 }
 
-// SaveDetectors writes everything except the profile.
-func (s *Snapshot) SaveDetectors(w *codec.Writer) {
-	s.state.visit(
+// SaveDetectors writes the state of the tests in Spec.Tests.
+func (s *Snapshot) SaveDetectors(w *codec.Writer) { save(w, s.state.visit) }
+
+// SaveWorsenings writes the rest of the state, which releases up to 0.8.0 do not have.
+func (s *Snapshot) SaveWorsenings(w *codec.Writer) { save(w, s.state.visitWorsenings) }
+
+// A visitor passes each stored field to a function that reads or writes it.
+type visitor func(integer func(*int64), float func(*float64))
+
+func save(w *codec.Writer, visit visitor) {
+	visit(
 		func(v *int64) { w.Int(*v) },
 		func(v *float64) {
 			w.Bool(*v != 0) // most values are 0
@@ -37,7 +45,15 @@ func (s *Subject) LoadProfile(r *codec.Reader) { s.profile.Load(r) }
 // LoadDetectors reads the output of [Snapshot.SaveDetectors] into a subject that has had no observations. The monitor
 // must have advanced to the time of the snapshot.
 func (s *Subject) LoadDetectors(r *codec.Reader) {
-	s.state.visit(
+	load(r, s.state.visit)
+	s.monitor.resume(s)
+}
+
+// LoadWorsenings reads the output of [Snapshot.SaveWorsenings], after [Subject.LoadDetectors].
+func (s *Subject) LoadWorsenings(r *codec.Reader) { load(r, s.state.visitWorsenings) }
+
+func load(r *codec.Reader, visit visitor) {
+	visit(
 		func(v *int64) { *v = r.Int() },
 		func(v *float64) {
 			if r.Bool() {
@@ -48,10 +64,8 @@ func (s *Subject) LoadDetectors(r *codec.Reader) {
 			}
 		},
 	)
-	s.monitor.resume(s)
 }
 
-// visit passes each stored field to a function that reads or writes it.
 func (s *state) visit(integer func(*int64), float func(*float64)) {
 	count, sum := int64(s.pending.count), int64(s.pending.sum)
 	for _, v := range []*int64{&s.last, &s.judged, &count, &sum} {
@@ -62,6 +76,28 @@ func (s *state) visit(integer func(*int64), float func(*float64)) {
 	for i := range s.detectors {
 		s.detectors[i].visit(integer, float)
 	}
+}
+
+func (s *state) visitWorsenings(integer func(*int64), float func(*float64)) {
+	visitFlag(&s.wasReset, integer)
+	for i := range s.worsenings {
+		w := &s.worsenings[i]
+		isUsed := *w != worsening{}
+		visitFlag(&isUsed, integer)
+		if isUsed {
+			w.visit(integer, float)
+			float(&w.level)
+		}
+	}
+}
+
+func visitFlag(flag *bool, integer func(*int64)) {
+	var v int64
+	if *flag {
+		v = 1
+	}
+	integer(&v)
+	*flag = v != 0
 }
 
 func (d *detector) visit(integer func(*int64), float func(*float64)) {
@@ -77,14 +113,8 @@ func (d *detector) visit(integer func(*int64), float func(*float64)) {
 	float(&in.peak)
 	integer(&in.opened)
 	integer(&in.closed)
-	for _, flag := range []*bool{&in.explained, &in.hasReturned} {
-		var v int64
-		if *flag {
-			v = 1
-		}
-		integer(&v)
-		*flag = v != 0
-	}
+	visitFlag(&in.explained, integer)
+	visitFlag(&in.hasReturned, integer)
 }
 
 func (e *evidence) visit(integer func(*int64), float func(*float64)) {

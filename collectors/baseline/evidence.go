@@ -34,6 +34,9 @@ func (e *evidence) excess() float64 { return e.observed - e.expected }
 // size returns the excess of an average observation.
 func (e *evidence) size() float64 { return e.excess() / max(e.count, 1) }
 
+// sizeError returns two standard errors of the size.
+func (e *evidence) sizeError() float64 { return 2 * math.Sqrt(e.variance) / max(e.count, 1) }
+
 // mirrored returns the same observations on the opposite scale.
 func (e evidence) mirrored() evidence {
 	e.observed = e.count - e.observed

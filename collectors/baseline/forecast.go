@@ -13,6 +13,8 @@ const (
 
 	// An ordinary bad day is up to this many standard deviations worse than usual.
 	badDay = 3.8
+	// maxSwing limits the standard deviation from day to day, in log-odds. A KPI that varies more has incidents on its worst days.
+	maxSwing = 0.3
 	// newWeekdaySwing is the additional swing on a day of the week that the profile has not seen, which may be a weekend.
 	newWeekdaySwing = 0.3
 	// shiftMargin is the factor for the rise toward a neighboring hour, which is only an estimate.
@@ -50,12 +52,12 @@ type forecast struct {
 
 // newForecast learns from the given days what is usual today.
 func (p *Profile) newForecast(past []day) *forecast {
-	scale, number := p.scale, p.today.number
+	scale, number := p.spec.Scale, p.today.number
 	var buffer [Days]lesson
 	lessons := lessonsOf(buffer[:0], scale, past)
-	days := withoutPilot(scale, lessons)
+	days := p.spec.withoutPilot(lessons)
 	similar := days
-	if p.staffed {
+	if p.spec.Staffed {
 		similar = withoutFirstWeekend(days)
 	}
 	ordinary := ordinaryDays(similar)
@@ -71,19 +73,25 @@ func (p *Profile) newForecast(past []day) *forecast {
 	noise := measureNoise(scale, ordinary, &daily)
 	sameWeekday := onWeekdayOf(days, number)
 	rates, doubts := weeklyRhythm(days, number, &daily, noise)
-	swing := noise.swing
+	swing := min(noise.swing, maxSwing)
 	// A rate can jump when an office opens or closes, whereas ratings depend little on the time.
 	canJump := scale == Rate
-	isKnownKind := len(sameWeekday) > 0 || p.staffed && isMidweek(number) && !slices.ContainsFunc(similar, isWeekend)
+	isKnownKind := len(sameWeekday) > 0 || p.spec.Staffed && isMidweek(number) && !slices.ContainsFunc(similar, isWeekend)
 	if canJump && !isKnownKind {
 		swing = math.Hypot(swing, newWeekdaySwing)
 	}
 	// The usual rate is itself an estimate, and its error does not even out over a longer window.
 	swing = math.Sqrt(swing*swing + noise.dispersion/(all.size*variance(all.rate())))
 
+	// The floor needs days like today, because a help desk may be closed on a day of the week that the profile has not seen.
+	alike := sameWeekday
+	if p.spec.Presence && len(alike) == 0 && (isKnownKind || !p.spec.Staffed) {
+		alike = ordinary
+	}
+
 	f := &forecast{
 		known: true, from: days[0].number * hoursPerDay, days: len(days), size: all.size, rate: all.rate(),
-		pilotDays: len(lessons) - len(days), launch: launchSignsAfter(scale, days),
+		pilotDays: len(lessons) - len(days), launch: p.spec.launchSignsAfter(days),
 	}
 	unit := scale.Worst - scale.Best
 	for hour, rate := range &rates {
@@ -94,11 +102,7 @@ func (p *Profile) newForecast(past []day) *forecast {
 		if all.size >= minRhythmSample {
 			tolerance += goodHourDoubt * max(all.rate()-rate, 0)
 		}
-		limit := shift + maxTolerance*(1-rate-shift)
-		unpredictable := canJump && isFirstTime(days, hour)
-		if tolerance > limit || unpredictable {
-			tolerance = limit
-		}
+		tolerance = min(tolerance, shift+maxTolerance*(1-rate-shift))
 		if scale == Score {
 			nearestEnd := min(rate, 1-rate)
 			tolerance = max(raised(nearestEnd, badDay*swing)-nearestEnd, minScoreTolerance) + doubts[hour]
@@ -108,11 +112,11 @@ func (p *Profile) newForecast(past []day) *forecast {
 			variance:  square(unit) * noise.dispersion * variance(rate),
 			tolerance: math.Abs(unit) * max(tolerance, 0),
 		}
-		if p.staffed {
+		if p.spec.Staffed {
 			f.hours[hour].opening = openingRate(days, number, hour, &rates)
 		}
 		low := func(hour int) float64 { return max(rates[wrap(hour)]-doubts[wrap(hour)], 0) }
-		f.hours[hour].floor = min(low(hour-1), low(hour), low(hour+1), provenRate(sameWeekday, hour))
+		f.hours[hour].floor = min(low(hour-1), low(hour), low(hour+1), p.spec.provenRate(alike, hour))
 	}
 	return f
 }
@@ -123,19 +127,6 @@ func (s Scale) minTolerance() float64 {
 		return minRatingTolerance / (s.Best - s.Worst)
 	}
 	return minRateTolerance
-}
-
-// isFirstTime reports whether a new profile has not seen an hour of the day yet.
-func isFirstTime(days []lesson, hour int) bool {
-	if len(days) > firstDays {
-		return false
-	}
-	for i := range days {
-		if days[i].hours[hour].size > 0 {
-			return false
-		}
-	}
-	return true
 }
 
 // raised returns a rate whose log-odds are higher by the given amount.

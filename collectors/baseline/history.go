@@ -56,7 +56,7 @@ func (p *Profile) latest(window time.Duration) sample {
 // during returns the observations from one hour until another.
 func (p *Profile) during(from, until int64) (s sample) {
 	for hour := from; hour < until; hour++ {
-		s.add(p.scale.sampleOf(p.at(hour)))
+		s.add(p.spec.Scale.sampleOf(p.at(hour)))
 	}
 	return s
 }
@@ -85,5 +85,5 @@ func (p *Profile) daysBetween(from, until int64) (days []day) {
 func (p *Profile) before(number int64) *Profile {
 	days := append(slices.Clone(p.past), p.today)
 	end, _ := slices.BinarySearchFunc(days, number, func(d day, number int64) int { return cmp.Compare(d.number, number) })
-	return &Profile{scale: p.scale, staffed: p.staffed, past: days[max(end-Days, 0):end]}
+	return &Profile{spec: p.spec, past: days[max(end-Days, 0):end]}
 }

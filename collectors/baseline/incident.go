@@ -20,6 +20,13 @@ func (in *incident) wasOpenSince(minute int64) bool {
 	return in.isOpen() || in.exists() && in.closed > minute
 }
 
+// total returns all observations since the estimated start.
+func (in *incident) total() evidence {
+	total := in.evidence
+	total.add(&in.recovery)
+	return total
+}
+
 // relapse counts the observations that looked like a recovery as part of the incident.
 func (in *incident) relapse() {
 	in.add(&in.recovery)
@@ -51,8 +58,10 @@ func (d *detector) report(minute int64, deviation float64, from *evidence) {
 	}
 }
 
-// close ends the open incident. Its observations cannot start another.
+// close ends the open incident, if there is one. The observations so far cannot start another.
 func (d *detector) close(minute int64) {
-	d.incident.closed = minute
+	if d.incident.isOpen() {
+		d.incident.closed = minute
+	}
 	*d = detector{incident: d.incident}
 }

@@ -15,10 +15,13 @@ type Monitor struct {
 	open     []*Subject            // the subjects that have an open incident
 	preview  *preview              // cached; nil after any change
 
-	chatCounts map[channelKey]*Subject // see Spec.CountsChats
+	channels map[kpiKey]*Subject // see Subject.sibling
 }
 
-type channelKey struct{ bot, channel string }
+type kpiKey struct{ bot, channel, kpi string }
+
+// chatCounts stands for the name of the KPI that has [Spec.CountsChats].
+const chatCounts = "chats"
 
 // preview holds copies of the subjects that change if the monitor advances to a minute, as they will be then.
 type preview struct {
@@ -29,21 +32,28 @@ type preview struct {
 
 // Add returns a new subject that has learned nothing.
 func (m *Monitor) Add(spec *Spec, bot, channel string) *Subject {
-	s := &Subject{monitor: m, spec: spec, bot: bot, channel: channel, profile: &Profile{scale: spec.Scale, staffed: spec.Staffed}}
-	if m.chatCounts == nil {
-		m.chatCounts = map[channelKey]*Subject{}
+	s := &Subject{monitor: m, spec: spec, bot: bot, channel: channel, profile: &Profile{spec: spec}}
+	if m.channels == nil {
+		m.channels = map[kpiKey]*Subject{}
 	}
+	m.channels[kpiKey{bot, channel, spec.Name}] = s
 	if spec.CountsChats {
-		m.chatCounts[channelKey{bot, channel}] = s
+		m.channels[kpiKey{bot, channel, chatCounts}] = s
 	}
 	return s
+}
+
+// sibling returns the subject of a KPI of the same channel, or nil. The KPI must have only one subject for each channel.
+func (s *Subject) sibling(kpi string) *Subject {
+	return s.monitor.channels[kpiKey{s.bot, s.channel, kpi}]
 }
 
 // Remove forgets a subject and its incidents.
 func (m *Monitor) Remove(s *Subject) {
 	m.untrack(s)
+	delete(m.channels, kpiKey{s.bot, s.channel, s.spec.Name})
 	if s.spec.CountsChats {
-		delete(m.chatCounts, channelKey{s.bot, s.channel})
+		delete(m.channels, kpiKey{s.bot, s.channel, chatCounts})
 	}
 }
 
@@ -82,6 +92,7 @@ func (m *Monitor) startMinute(minute int64) (opened bool) {
 	}
 	for _, s := range m.open {
 		s.explain(minute)
+		s.closeStaleWorsenings(minute)
 	}
 	m.open = slices.DeleteFunc(m.open, func(s *Subject) bool { return !s.HasOpenIncident() })
 	return opened
@@ -123,7 +134,7 @@ func (m *Monitor) Anticipate(now int64) (opened bool) {
 
 // newPreview advances all subjects together, because an incident and its cause can open in the same minute.
 func (m *Monitor) newPreview(minute int64) *preview {
-	ahead := Monitor{chatCounts: m.chatCounts}
+	ahead := Monitor{channels: m.channels}
 	copies := map[*Subject]*Subject{}
 	for _, s := range slices.Concat(m.pending, m.open) {
 		if copies[s] == nil {
@@ -176,7 +187,7 @@ func (s *Subject) expire(minute int64) {
 // Review tests the last week in the profiles of the subjects, hour by hour. It finds the current incidents after the
 // profiles were seeded, or were loaded without their detectors. The list must have all subjects.
 func (m *Monitor) Review(subjects []*Subject, now int64) {
-	*m = Monitor{chatCounts: m.chatCounts}
+	*m = Monitor{channels: m.channels}
 	lastHour := now / int64(time.Hour)
 	firstDay := lastHour/hoursPerDay - daysPerWeek
 	complete := make([]*Profile, len(subjects))

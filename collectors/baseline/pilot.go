@@ -21,33 +21,48 @@ func (s Scale) launchFactor(observations float64) float64 {
 	return minFactor * math.Pow(max(observations/largePilot, 1), 3)
 }
 
+// traffic returns the number of observations that can prove a launch. Retries multiply only the failures.
+func (spec *Spec) traffic(s sample) float64 {
+	if spec.Repeats {
+		return max(s.size-s.failures, 0)
+	}
+	return s.size
+}
+
+func (spec *Spec) trafficOf(days []lesson) (total float64) {
+	for i := range days {
+		total += spec.traffic(days[i].total)
+	}
+	return total
+}
+
 // withoutPilot returns the days since the latest launch. A launch is a step up to about the traffic of the last three days.
-func withoutPilot(scale Scale, days []lesson) []lesson {
+func (spec *Spec) withoutPilot(days []lesson) []lesson {
 	const recentDays, matureDays, about = 3, 18, 1.0 / 3
 	var recent float64
 	for i := max(len(days)-recentDays, 0); i < len(days); i++ {
-		recent = max(recent, days[i].sustainedSize())
+		recent = max(recent, spec.sustainedTraffic(&days[i]))
 	}
 	launch := 0
 	for i := 1; i < len(days); i++ {
-		isStep := days[i-1].total.size < about*recent && days[i].total.size >= about*recent
+		isStep := spec.traffic(days[i-1].total) < about*recent && spec.traffic(days[i].total) >= about*recent
 		if !isStep {
 			continue
 		}
-		seen := sizeOf(days[:i])
+		seen := spec.trafficOf(days[:i])
 		maturity := min(float64(i)/matureDays, 1) // a short past is a pilot even if it was busy
-		if recent >= max(scale.launchFactor(maturity*seen)*seen/float64(i), minObservations) {
+		if recent >= max(spec.Scale.launchFactor(maturity*seen)*seen/float64(i), minObservations) {
 			launch = i
 		}
 	}
 	return days[launch:]
 }
 
-// sustainedSize returns the day's number of observations, but limits its two busiest hours, which may be a load test.
-func (l *lesson) sustainedSize() (size float64) {
+// sustainedTraffic returns the traffic of a day, but limits its two busiest hours, which may be a load test.
+func (spec *Spec) sustainedTraffic(l *lesson) (size float64) {
 	var sizes rhythm
 	for hour, s := range &l.hours {
-		sizes[hour] = s.size
+		sizes[hour] = spec.traffic(s)
 	}
 	slices.Sort(sizes[:])
 	for _, hourly := range &sizes {
@@ -63,11 +78,11 @@ type launchSigns struct {
 	inSixHours rhythm // by the last of those hours
 }
 
-func launchSignsAfter(scale Scale, days []lesson) (signs launchSigns) {
+func (spec *Spec) launchSignsAfter(days []lesson) (signs launchSigns) {
 	const lowerBy, byChance = 3, 2
 	const minDays = 10 // a busy bot must not be doubted during its first outage
 	count := float64(len(days))
-	factor := scale.launchFactor(sizeOf(days)*max(minDays/count, 1)) - lowerBy
+	factor := spec.Scale.launchFactor(sizeOf(days)*max(minDays/count, 1)) - lowerBy
 	if math.IsInf(factor, 1) {
 		return signs
 	}
@@ -91,16 +106,16 @@ func (p *Profile) mayBeLaunching() bool {
 		return false
 	}
 	knowsAllHours := f.days > firstDays
-	if knowsAllHours && p.latest(5*time.Hour).size >= f.launch.inSixHours[p.hour%hoursPerDay] {
+	if knowsAllHours && p.spec.traffic(p.latest(5*time.Hour)) >= f.launch.inSixHours[p.hour%hoursPerDay] {
 		return true
 	}
-	return p.latest(hoursPerDay*time.Hour).size >= f.launch.inDay
+	return p.spec.traffic(p.latest(hoursPerDay*time.Hour)) >= f.launch.inDay
 }
 
 // launch returns the hour in which the subject's pilot ended, or 0 if it had none. Testers have longer chats and give more
 // ratings than users, so the growth in the channel's chats counts too.
 func (s *Subject) launch() (hour int64) {
-	for _, witness := range []*Subject{s, s.monitor.chatCounts[channelKey{s.bot, s.channel}]} {
+	for _, witness := range []*Subject{s, s.sibling(chatCounts)} {
 		if witness != nil && witness.profile.currentForecast().pilotDays >= firstDays {
 			hour = max(hour, witness.profile.currentForecast().from)
 		}

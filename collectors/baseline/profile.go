@@ -48,18 +48,17 @@ type day struct {
 
 // Profile learns the usual value of one KPI of one subject, such as a channel or a tool.
 type Profile struct {
-	scale   Scale
-	staffed bool // see Spec.Staffed
-	totals  Totals
-	past    []day // oldest first
-	today   day
-	hour    int64 // hours since the Unix epoch at the latest observation
+	spec   *Spec
+	totals Totals
+	past   []day // oldest first
+	today  day
+	hour   int64 // hours since the Unix epoch at the latest observation
 
 	forecast *forecast // cached for today; nil if it must be calculated
 }
 
 // NewProfile returns a profile that has learned nothing.
-func NewProfile(scale Scale) *Profile { return &Profile{scale: scale} }
+func NewProfile(scale Scale) *Profile { return &Profile{spec: &Spec{Scale: scale}} }
 
 // Totals returns the profile's counters.
 func (p *Profile) Totals() Totals { return p.totals }
@@ -126,6 +125,8 @@ func (p *Profile) startHour(hour int64) {
 	p.today = day{number: number}
 	p.forecast = nil
 }
+
+func (p *Profile) isEmpty() bool { return len(p.past) == 0 && p.today.hours == [hoursPerDay]tally{} }
 
 // isNew reports whether the profile has not seen a whole day yet.
 func (p *Profile) isNew() bool { return len(p.past) < firstDays }

@@ -4,7 +4,10 @@ import (
 	"time"
 )
 
-const hoursPerWeek = daysPerWeek * hoursPerDay
+const (
+	hoursPerWeek = daysPerWeek * hoursPerDay
+	busyHours    = 3 // an interruption follows at least this many hours' worth of observations
+)
 
 // Silence describes the time since a subject's latest observation.
 type Silence struct {
@@ -22,6 +25,9 @@ type Silence struct {
 // Silence returns the subject's silence at a time in Unix nanoseconds. Its usual numbers outlast their hour, so an
 // alert on them does not resolve at night.
 func (s *Subject) Silence(now int64) Silence {
+	if s.profile.isEmpty() { // after a reset, the bot may be gone for good
+		return Silence{}
+	}
 	length := max(time.Duration(now-s.last), 0)
 	if length > maxIdle*time.Minute {
 		return Silence{Length: length}
@@ -64,10 +70,7 @@ type partOfHour struct {
 
 // usualCount returns the values of a [Silence] for one of its hours.
 func (p *Profile) usualCount(silent partOfHour, silentSince int64) (usual, interrupted float64) {
-	const (
-		busyHours   = 3   // an interruption follows at least this many hours' worth of observations
-		closedShare = 0.1 // a time with less than this share of yesterday's count is a weekly closure
-	)
+	const closedShare = 0.1 // a time with less than this share of yesterday's count is a weekly closure
 	yesterday, _ := p.leastAround(silent, hoursPerDay)
 	lastWeek, hasLastWeek := p.leastAround(silent, hoursPerWeek)
 	weekBefore, hasWeekBefore := p.leastAround(silent, 2*hoursPerWeek)

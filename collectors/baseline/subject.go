@@ -14,51 +14,15 @@ const (
 
 func minuteOf(nanos int64) int64 { return nanos / int64(time.Minute) }
 
-// Test says which changes of a KPI are incidents.
-type Test uint8
-
-// Tests.
-const (
-	Worse    Test = iota + 1 // the KPI is closer than usual to the worst value of its scale
-	Better                   // the opposite, for a score whose meaning the exporter does not know
-	Collapse                 // a rate is almost zero
-)
-
-// MaxTests is the highest number of tests that a KPI can have.
-const MaxTests = 2
-
-// Spec says how a [Monitor] treats the subjects of one KPI.
-type Spec struct {
-	Name  string
-	Scale Scale
-	Tests []Test // at most MaxTests
-	// Margin is the share by which an incident needs more evidence. It leaves most of a bot's false alarms to its main KPIs.
-	Margin float64
-	// Spare is a number of failures that are never evidence, because one user can cause them.
-	Spare float64
-	// Lags says that a failure follows its observation by some minutes, as a handover follows the start of its chat.
-	Lags bool
-	// CountsChats says that each chat is one observation. A channel must have at most one such subject.
-	CountsChats bool
-	// Staffed says that the rate may be many times higher while a help desk is open.
-	Staffed bool
-
-	// Causes names the KPIs whose incidents make this KPI worse, for up to Aftermath after their end.
-	Causes    []string
-	Aftermath time.Duration
-	// Shared says that the KPI describes a service that all channels of a bot use.
-	Shared bool
-
-	Threshold Threshold // the zero value if the KPI has none
-}
-
 // Subject follows one KPI of one channel, tool, segment or evaluator.
 type Subject struct {
 	monitor      *Monitor
 	spec         *Spec
 	bot, channel string
-	profile      *Profile
-	frozen       bool // a snapshot refers to the profile, so it must be copied before it changes
+	// Whole names the KPI of the channel that includes this subject's failures, if the subject is a segment. The caller sets it.
+	Whole   string
+	profile *Profile
+	frozen  bool // a snapshot refers to the profile, so it must be copied before it changes
 
 	sinceLaunch, beforeIncident partialForecast
 	cache
@@ -83,6 +47,9 @@ type state struct {
 	overdue   float64
 	detectors [MaxTests]detector // for each of Spec.Tests
 
+	worsenings [MaxWorsenings]worsening // of the first test's incident
+	wasReset   bool                     // the user has accepted any rate as usual
+
 	// FailurePairs is the number of pairs of failures in the same chat, since the KPI was last usual. The caller counts and stores it.
 	FailurePairs uint64
 }
@@ -92,11 +59,11 @@ func (s *Subject) Totals() Totals { return s.profile.Totals() }
 
 // Observe adds observations, as [Profile.Observe] does. The monitor must have advanced to their time.
 func (s *Subject) Observe(at int64, count, sum uint32) {
-	if len(s.spec.Tests) == 0 {
-		s.Learn(at, count, sum)
-		return
+	if s.spec.Volume { // it has no usual rate
+		s.edit().Learn(at, count, sum)
+	} else {
+		s.edit().Observe(at, count, sum)
 	}
-	s.edit().Observe(at, count, sum)
 	s.last = at
 	if s.pending == (tally{}) {
 		s.monitor.pending = append(s.monitor.pending, s)
@@ -119,15 +86,15 @@ func (s *Subject) Reset() (closed int) {
 	for i := range s.detectors {
 		d := &s.detectors[i]
 		if d.incident.isOpen() {
-			d.close(s.monitor.minute)
 			closed++
 		}
-		*d = detector{incident: d.incident}
+		d.close(s.monitor.minute)
 	}
-	s.state = state{detectors: s.detectors}
+	s.closeStaleWorsenings(s.monitor.minute)
+	s.state = state{detectors: s.detectors, worsenings: s.worsenings, wasReset: true}
 	s.monitor.resume(s)
 
-	s.profile = &Profile{scale: s.spec.Scale, staffed: s.spec.Staffed, totals: s.Totals()}
+	s.profile = &Profile{spec: s.spec, totals: s.Totals()}
 	s.Learn(s.monitor.minute*int64(time.Minute), 0, 0) // a subject without a time would seem to have been idle since 1970
 	return closed
 }
@@ -150,6 +117,9 @@ func (s *Subject) judge() (opened bool) {
 	if observed == (tally{}) {
 		return false
 	}
+	if s.spec.Volume {
+		return s.judgeVolume(observed)
+	}
 	s.closeIncidentsOfLaunch()
 	usual, known := s.usual()
 	if !known { // a run must not continue across observations that it has not seen
@@ -159,6 +129,9 @@ func (s *Subject) judge() (opened bool) {
 		return false
 	}
 	minute := minuteOf(s.last)
+	if s.judged == 0 && s.IsLearning() { // the first observation of a new subject does not stand for a whole day
+		s.judged = minute - 1
+	}
 	latest := s.spec.Scale.compare(observed, &usual)
 	latest.since = minute
 	latest.span = float64(min(max(minute-s.judged, 1), minutesPerDay))
@@ -177,11 +150,12 @@ func (s *Subject) judge() (opened bool) {
 		switch test {
 		case Worse:
 			s.detectors[i].watchShift(&latest, late, s.spec)
+			opened = s.watchWorsenings(latest, late, &usual)
 		case Better:
 			mirrored := latest.mirrored()
 			s.detectors[i].watchShift(&mirrored, late, s.spec)
 		case Collapse:
-			s.detectors[i].watchCollapse(latest, usual.floor)
+			s.detectors[i].watchCollapse(latest, s.spec.collapseOf(&usual))
 		}
 		opened = opened || s.detectors[i].incident.opened == minute
 	}
@@ -202,56 +176,6 @@ func (s Scale) compare(observed tally, usual *usual) evidence {
 		variance:  count * usual.variance / square(unit),
 		tolerance: count * usual.tolerance / math.Abs(unit),
 	}
-}
-
-// Status is the result of one test of a subject.
-type Status struct {
-	// Deviation says how unusual the KPI is. It is at least 1 during an incident, where it is the highest value so far.
-	Deviation float64
-
-	// The other fields are zero unless an incident is open.
-	Explained float64 // takes the place of Deviation if an incident of one of Spec.Causes explains this incident
-	Start     int64   // estimated, in Unix nanoseconds
-	// These sums cover the time since the start, and are in the KPI's unit.
-	Observations, Observed, Expected float64
-}
-
-// Status returns the result of the test with the given index in Spec.Tests. If the monitor has not advanced to now because
-// no message has arrived, the result anticipates that.
-func (s *Subject) Status(test int, now int64) Status {
-	if minuteOf(now)-minuteOf(s.last) > maxIdle {
-		return Status{}
-	}
-	return s.At(now).status(test)
-}
-
-func (s *Subject) status(test int) Status {
-	d := &s.detectors[test]
-	if !d.incident.isOpen() {
-		return Status{Deviation: d.deviation}
-	}
-	total := d.incident.evidence
-	total.add(&d.incident.recovery)
-	if s.spec.Tests[test] == Better {
-		total = total.mirrored()
-	}
-	scale := s.spec.Scale
-	unit := scale.Worst - scale.Best
-	status := Status{
-		Deviation:    d.incident.peak,
-		Start:        total.since * int64(time.Minute),
-		Observations: total.count,
-		Observed:     math.Round(total.count*scale.Best + unit*total.observed),
-		Expected:     total.count*scale.Best + unit*total.expected,
-	}
-	if d.incident.explained {
-		status.Explained, status.Deviation = status.Deviation, 0
-	}
-	if scale == Score {
-		status.Observed /= percent
-		status.Expected /= percent
-	}
-	return status
 }
 
 // IsLearning reports whether the subject has too few observations to have a usual value.

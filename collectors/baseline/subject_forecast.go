@@ -57,6 +57,9 @@ func (s *Subject) possibleIncident() *evidence {
 // usual returns the forecast for the hour of the latest observation. It is not known if any rate would be plausible.
 func (s *Subject) usual() (_ usual, known bool) {
 	f := s.forecast()
+	if s.mayHaveBadStart(f) {
+		return s.assumedUsual(), true
+	}
 	u := f.hours[s.profile.hour%hoursPerDay]
 	if !f.known || s.HasOpenIncident() {
 		return u, f.known

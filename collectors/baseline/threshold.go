@@ -53,12 +53,11 @@ func UsuallyNear(p *Profile, t *Threshold) bool {
 // isImplausible reports whether the rate since the launch, or in the last week, is too high for a healthy bot. Chance
 // must have been ruled out at some time. One such time is enough, so that the result does not flap.
 func (p *Profile) isImplausible(f *forecast) bool {
-	const healthy, plausible = 0.8, 0.85
+	const plausible = 0.85
 	isClear := func(s sample, standardErrors float64) bool {
-		return s.failures > healthy*s.size+standardErrors*math.Sqrt(variance(healthy)*s.size)
+		return s.failures > maxHealthyRate*s.size+standardErrors*math.Sqrt(variance(maxHealthyRate)*s.size)
 	}
-	hasBecomeUsual := f.known && f.rate > healthy && p.hour-f.from > 3*hoursPerWeek
-	if hasBecomeUsual || p.latest(hoursPerDay*time.Hour).rate() < healthy {
+	if p.isUsuallyBad(f) || p.latest(hoursPerDay*time.Hour).rate() < maxHealthyRate {
 		return false
 	}
 	from := max(f.from, p.hour-hoursPerWeek)
@@ -69,16 +68,9 @@ func (p *Profile) isImplausible(f *forecast) bool {
 	wasClear := false
 	for hour := from; hour <= p.hour; hour++ {
 		wasClear = wasClear || isClear(all, 3)
-		all.add(p.scale.sampleOf(p.at(hour)))
+		all.add(p.spec.Scale.sampleOf(p.at(hour)))
 	}
 	return all.rate() > plausible && (wasClear || isClear(all, 4))
-}
-
-// FewChats exempts a subject whose rate is far below the threshold in the profile, which limits the influence of each chat.
-func FewChats(p *Profile, t *Threshold) bool {
-	const widespread = 0.6 // share of the threshold
-	s := p.latest(t.Window)
-	return s.failures < widespread*t.Value*s.size
 }
 
 // TooFewRatings exempts a subject in its first week if chance decides on which side of the threshold its average is.
@@ -86,7 +78,7 @@ func TooFewRatings(p *Profile, t *Threshold) bool {
 	const spread = 3 // about two standard deviations of a single rating
 	s := p.latest(t.Window)
 	age := p.hour - p.firstHour()
-	return age < hoursPerWeek && math.Abs(p.scale.valueOf(s.rate())-t.Value) < spread/math.Sqrt(s.size)
+	return age < hoursPerWeek && math.Abs(p.spec.Scale.valueOf(s.rate())-t.Value) < spread/math.Sqrt(s.size)
 }
 
 // Recent returns the average of the KPI since it last changed clearly, over at most a week. It is 0 after a week without
@@ -108,7 +100,7 @@ func (p *Profile) currentLevel() float64 {
 	var period, agreed sample
 	low, high := 0.0, 1.0
 	for hours := int64(1); hours <= hoursPerWeek; hours++ {
-		hour := p.scale.sampleOf(p.at(p.hour + 1 - hours))
+		hour := p.spec.Scale.sampleOf(p.at(p.hour + 1 - hours))
 		if hour.size == 0 && hour.failures == 0 {
 			continue
 		}
@@ -129,5 +121,5 @@ func (p *Profile) currentLevel() float64 {
 	if agreed.size == 0 {
 		return 0
 	}
-	return p.scale.valueOf(agreed.rate())
+	return p.spec.Scale.valueOf(agreed.rate())
 }

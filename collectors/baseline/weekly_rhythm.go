@@ -30,7 +30,7 @@ func weeklyRhythm(days []lesson, number int64, daily *rhythm, n noise) (rates, d
 			if week == &days[0] && hour < week.firstHour() { // the profile began later on that day
 				continue
 			}
-			difference := week.differenceAround(hour, daily, n)
+			difference := min(week.differenceAround(hour, daily, n), 1-rate)
 			isLarge := difference > max(raised(rate, badDay/2*n.swing)-rate, minRateTolerance)
 			if isLarge && !week.hasRecurred(days, hour, daily, n) {
 				difference = 0
@@ -52,8 +52,11 @@ func (l *lesson) firstHour() int {
 
 // provenRate returns a rate that most of the given days may have reached around an hour. It is 0 if none of them has
 // observations at that time, because a help desk may be closed on their day of the week.
-func provenRate(weeks []*lesson, hour int) float64 {
-	const byChance = 3 // failures
+func (spec *Spec) provenRate(weeks []*lesson, hour int) float64 {
+	byChance := 3.0 // failures
+	if spec.Presence {
+		byChance = 0 // three would make a closed help desk look open, because it gets few requests
+	}
 	rates := make([]float64, 0, Days)
 	for _, week := range weeks {
 		around := sample{failures: byChance}
@@ -67,8 +70,7 @@ func provenRate(weeks []*lesson, hour int) float64 {
 	if len(rates) == 0 {
 		return 0
 	}
-	slices.Sort(rates)
-	return rates[(len(rates)-1)/2]
+	return lowMedian(rates)
 }
 
 // hasRecurred tells a weekly pattern from an incident. It reports whether at least half of the day's excess in an hour

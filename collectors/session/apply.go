@@ -228,6 +228,7 @@ func (t *State) update(f *Fact, i uint32, c *chat, key uint64) {
 	case event.HandoverAccepted:
 		t.accept(f, i, c)
 	}
+	f.UserMessages = c.messages
 	if !hadHandoverTopic && c.hasHandoverTopic() {
 		f.HandoverTopic = t.chats.topics.text(c.topic)
 	}

@@ -38,6 +38,8 @@ type Fact struct {
 	Device        string // the user's device label
 	Browser       string // the user's browser label
 
+	UserMessages uint32 // the number of user messages in the open chat, including this event
+
 	IsContinuation bool // the event continues a streamed or edited message that was already counted
 	NewFallback    bool // a bot message was marked as a fallback; set only once, even if the message has several parts
 	NewReviewable  bool // a bot message was marked as reviewable; set only once, even if the message has several parts

@@ -16,12 +16,15 @@ const FailuresSection = "session.failures"
 // maxFailureRecords limits each table of failures. At the limit, the oldest record is forgotten.
 const maxFailureRecords = 1 << 17
 
+// An ID that has succeeded this often after its first repeatedFailures belongs to a worker or to all users, and not to one chat.
+const sharedIDSuccesses, repeatedFailures = 100, 2
+
 // failures counts the failures in each chat, such as fallbacks, so that the baselines can limit the influence of one chat.
 // Like ratings, the counts outlast their chat. Chats without failures need no memory.
 type failures struct {
 	// chats assigns a serial number to the key of each chat that had a failure. Deleting that record resets all counts of the chat.
 	chats table.LRU[uint64]
-	// counts holds the failures of each chat, and the records of peers. See hasher.failure for the keys.
+	// counts holds the failures and successes of chats, and the records of peers. See hasher.failure for the keys.
 	counts table.LRU[failureCount]
 	serial uint64 // the last number assigned
 }
@@ -30,9 +33,9 @@ type failures struct {
 type failureCount struct{ serial, n uint64 }
 
 // AddFailure counts the event of the latest Fact as a failure of its chat. The item, such as a tool, subdivides the counts and
-// may be empty. It returns the chat's number of failures of that kind, which is 1 without a chat. If that number is between 2 and
-// the limit, it also returns how many other chats have recently reached it. The count lasts for at least minPause without a
-// failure, unless a new chat starts with the same ID.
+// may be empty. It returns the chat's number of failures of that kind, which is 1 without a chat or for an ID that many chats
+// share. If that number is between 2 and the limit, it also returns how many other chats have recently reached it. The count
+// lasts for at least minPause without a failure, unless a new chat starts with the same ID.
 func (t *State) AddFailure(f *Fact, item string, limit uint64, minPause time.Duration) (n uint64, peers float64) {
 	if f.Chat == "" {
 		return 1, 0
@@ -42,12 +45,11 @@ func (t *State) AddFailure(f *Fact, item string, limit uint64, minPause time.Dur
 		t.failures.serial++
 		*serial = t.failures.serial
 	}
-	count := t.touchCount(t.hash.failure(t.keyOf(f), f.Kind, item), t.failureCutoff(f, minPause))
-	if count.serial != *serial {
-		*count = failureCount{serial: *serial}
+	n = t.increment(t.hash.failure(t.keyOf(f), f.Kind, item), *serial, t.failureCutoff(f, minPause))
+	successes, _, _ := t.failures.counts.Get(t.successKey(f, item))
+	if successes.serial == *serial && successes.n >= sharedIDSuccesses {
+		n = 1
 	}
-	count.n++
-	n = count.n
 	if t.failures.chats.Len() > maxFailureRecords {
 		t.failures.chats.DropOldest()
 	}
@@ -55,6 +57,35 @@ func (t *State) AddFailure(f *Fact, item string, limit uint64, minPause time.Dur
 		return n, 0
 	}
 	return n, t.addPeer(f, item, n)
+}
+
+// AddSuccess is the counterpart of [State.AddFailure]. It counts only for the few chats that have failed repeatedly.
+func (t *State) AddSuccess(f *Fact, item string) {
+	if f.Chat == "" {
+		return
+	}
+	serial, _, ok := t.failures.chats.Get(t.keyOf(f))
+	if !ok {
+		return
+	}
+	failed, _, _ := t.failures.counts.Get(t.hash.failure(t.keyOf(f), f.Kind, item))
+	if failed.serial == serial && failed.n > repeatedFailures {
+		t.increment(t.successKey(f, item), serial, 0)
+	}
+}
+
+func (t *State) successKey(f *Fact, item string) uint64 {
+	return t.hash.failure(^t.keyOf(f), f.Kind, item)
+}
+
+// increment adds 1 to a count of the chat with the given serial number, and returns the result.
+func (t *State) increment(key, serial uint64, cutoff int64) uint64 {
+	count := t.touchCount(key, cutoff)
+	if count.serial != serial {
+		*count = failureCount{serial: serial}
+	}
+	count.n++
+	return count.n
 }
 
 // addPeer records that a chat has had n failures, and returns the number of other chats that did so before. Their weight

@@ -90,10 +90,21 @@ func TestUpgradeWithoutDetectorsKeepsTheCountersAndSeedsTheOtherBaselines(t *tes
 			if d := f.Def(); collectors.IsBaseline(d) && !strings.HasPrefix(d.Name, "bot_incident_") {
 				require.Positive(t, f.Len(), d.Name)
 				require.Equal(t, countsOf(f), countsOf(have.Families()[i]), d.Name)
-				require.Equal(t, f.Len(), have.Families()[i].Len(), d.Name)
+				require.Equal(t, seededSeries(f), seededSeries(have.Families()[i]), d.Name)
 			}
 		}
 	})
+}
+
+// seededSeries returns the number of series, without the baselines of missing events, which the report history cannot seed.
+func seededSeries(f metric.Family) (n int) {
+	isUnseeded := func(value string) bool { return value == "ratings" || value == "acceptances" || value == "llm_calls" }
+	for i := range f.Len() {
+		if !slices.ContainsFunc(f.Labels(nil, i), isUnseeded) {
+			n++
+		}
+	}
+	return n
 }
 
 func TestUnreadableHistoryDoesNotStopTheBaselines(t *testing.T) {
