@@ -84,7 +84,7 @@ var (
 // rangeMappings maps the values of alertRule to the length of a link's time range, followed by its trailing window.
 func (b *board) rangeMappings() (list []dashboard.ValueMapping) {
 	for i, view := range rules.IncidentViews() {
-		list = append(list, regexMapping(".+ learned  "+strconv.Itoa(i), view.String()))
+		list = append(list, regexMapping(".+ learned [a-z]* "+strconv.Itoa(i), view.String()))
 	}
 	views := map[string]rules.View{}
 	for _, a := range b.alertRules {
@@ -220,7 +220,7 @@ func (b *board) alertHistory() *panel {
 		sortBy("Duration").noValue("No Prometheus alerts fired in these 7 days")
 }
 
-// PanelsOf maps the key of each alert to the panel that its notifications link to. It prefers a panel
+// PanelsOf maps [rules.Alert.PanelKey] to the panel that the alert's notifications link to. It prefers a panel
 // that is tied to the alert by watchedBy. Otherwise it uses the first panel on the alert's dashboard
 // that shows the alert's first metric.
 func PanelsOf(all []Dashboard, alerts []*rules.Alert) map[string]rules.Panel {
@@ -235,7 +235,7 @@ func PanelsOf(all []Dashboard, alerts []*rules.Alert) map[string]rules.Panel {
 				i = slices.IndexFunc(d.Panels, func(p Panel) bool { return slices.Contains(p.Metrics, a.Expr.Defs()[0]) })
 			}
 			if i >= 0 {
-				panels[a.Key] = rules.Panel{Dashboard: d.UID, ID: *d.Panels[i].Id}
+				panels[a.PanelKey()] = rules.Panel{Dashboard: d.UID, ID: *d.Panels[i].Id}
 			}
 		}
 	}

@@ -307,12 +307,12 @@ func TestEveryAlertHasItsPanel(t *testing.T) {
 	boards := allDashboards(t)
 	panels := PanelsOf(boards, list)
 	for _, a := range list {
-		require.NotEmpty(t, panels[a.Key].Dashboard, "%s: the dashboard of module %s has no panel with %s", a.Name, a.Module, a.Expr.Defs()[0].Name)
+		require.NotEmpty(t, panels[a.PanelKey()].Dashboard, "%s: the dashboard of module %s has no panel with %s", a.Name, a.Module, a.Expr.Defs()[0].Name)
 		for _, d := range boards {
-			if d.UID != panels[a.Key].Dashboard {
+			if d.UID != panels[a.PanelKey()].Dashboard {
 				continue
 			}
-			shown := d.Panels[slices.IndexFunc(d.Panels, func(p Panel) bool { return *p.Id == panels[a.Key].ID })]
+			shown := d.Panels[slices.IndexFunc(d.Panels, func(p Panel) bool { return *p.Id == panels[a.PanelKey()].ID })]
 			watched := slices.ContainsFunc(d.Panels, func(p Panel) bool { return slices.Contains(p.Alerts, a.Key) })
 			require.Equal(t, watched, slices.Contains(shown.Alerts, a.Key), "%s is tied to a different panel than %s", a.Name, *shown.Title)
 			// Several rules can share an alert name. The panel must show the first metric of at
@@ -325,7 +325,7 @@ func TestEveryAlertHasItsPanel(t *testing.T) {
 	for _, d := range allDashboards(t) {
 		for _, p := range d.Panels {
 			for _, name := range p.Alerts {
-				require.NotEmpty(t, panels[name].Dashboard, "no alert %s", name)
+				require.True(t, slices.ContainsFunc(list, func(a *rules.Alert) bool { return a.Key == name }), "no alert %s", name)
 			}
 		}
 	}

@@ -89,7 +89,7 @@ func handoverBoard(b *board) {
 			"before a human agent joined.").
 			series("missed", b.perStep(missed), color(negative)).
 			series("accepted", b.perStep(countAll(collectors.HandoverWait)), color(neutral)).
-			watchedBy("BotHandoverUnanswered").noValue(noTakeover),
+			watchedBy("BotHandoverUnanswered", "BotEventsMissing").noValue(noTakeover),
 	)
 	b.line(tileHeight,
 		b.kpi(collectors.ChatsHandoverRate).noValue(noStartedChats),

@@ -56,7 +56,9 @@ func llmBoard(b *board) {
 		collectors.LLMErrorBaseline, providerModel...).noValue("No failed LLM calls")
 	charts := ofType(shared, "timeseries")
 	top := min(1, len(charts)) // a second shared chart goes below the first
-	b.alertCharts(slices.Concat([]*panel{errorRate}, charts[:top], []*panel{b.monthCostChart(), b.costChart()}, charts[top:])...)
+	calls := b.lines("LLM calls over time", "Number of LLM calls, including failed calls.").
+		series("calls", b.perStep(collectors.AllLLMCalls), color(primary)).watchedBy("BotEventsMissing").noValue(noModelCall)
+	b.alertCharts(slices.Concat([]*panel{errorRate}, charts[:top], []*panel{b.monthCostChart(), b.costChart(), calls}, charts[top:])...)
 	b.line(tileHeight,
 		b.kpi(collectors.FailedLLMCalls).noValue(noModelCall),
 		b.stat("LLM latency", "The 95th percentile (p95) of LLM call latency.\n\n"+

@@ -57,6 +57,9 @@ func satisfactionBoard(b *board) {
 	b.line(chartHeight,
 		b.linkToBreakdowns(b.csatTrend()),
 		b.rateTrend(collectors.ResponseRate).noValue(noSurvey),
+		b.lines("Ratings over time", "Number of chats that received a CSAT rating.").
+			series("ratings", b.perStep(countAll(collectors.CSATScore)), color(primary)).
+			watchedBy("BotEventsMissing").noValue(noVote).withWidth(6),
 	)
 	b.line(9,
 		b.ratingsByScore().withWidth(8),

@@ -50,6 +50,9 @@ type Alert struct {
 	suggestsWhy bool // the description ends with a "bot-exporter why" command
 }
 
+// PanelKey identifies the rules that one panel shows. An alert can have rules in several modules.
+func (a *Alert) PanelKey() string { return a.Key + " " + a.Module }
+
 // Range returns the time range that a link to the alert's dashboard opens. It covers two of the
 // rule's periods, so that a chart also shows the time before the problem began.
 func (a *Alert) Range() Duration { return max(IncidentRange, 2*a.period) }

@@ -179,6 +179,12 @@ func (sel selection) withoutOverridden(e promql.Expr) promql.Expr {
 // catalog caches the metric catalog, which takes a few milliseconds to build.
 var catalog = sync.OnceValue(collectors.Catalog)
 
+// moduleOfBaseline returns the module that declares a baseline.
+func moduleOfBaseline(b *collectors.Baseline) string {
+	i := slices.IndexFunc(catalog(), func(m *collectors.Module) bool { return slices.Contains(m.Baselines, b) })
+	return catalog()[i].Name
+}
+
 // moduleOf returns the module that defines a metric.
 func moduleOf(d *metric.Def) string {
 	for _, m := range catalog() {

@@ -143,8 +143,12 @@ var firingCases = []firingCase{
 		`bot_segment_chats_total{segment="acme",outcome="abandoned"} _x768 0+15x480`, []string{"191h"}, []string{"194h", "240h"}},
 	{"BotSegmentUnhealthy learned", "15m", `bot_segment_chats_total{segment="acme",outcome="contained"} 0+9x768 6918+6x200 8127+9x200; ` +
 		`bot_segment_chats_total{segment="acme",outcome="escalated"} 0+1x768 772+4x200 1573+1x200`, []string{"192h", "290h"}, []string{"200h", "240h"}},
-	// The alert ignores a segment without history, and the mixture of segments beyond the limit.
-	{"BotSegmentUnhealthy learned", "15m", `bot_segment_chats_total{segment="new",outcome="abandoned"} _x768 0+50x400; ` +
+	// The alert finds a new segment that fails almost always.
+	{"BotSegmentUnhealthy learned", "15m", `bot_segment_chats_total{segment="new",outcome="abandoned"} _x768 0+50x400`,
+		[]string{"191h"}, []string{"194h", "280h"}},
+	// It ignores a new segment that is only bad, and the mixture of segments beyond the limit.
+	{"BotSegmentUnhealthy learned", "15m", `bot_segment_chats_total{segment="new",outcome="abandoned"} _x768 0+30x400; ` +
+		`bot_segment_chats_total{segment="new",outcome="contained"} _x768 0+20x400; ` +
 		`bot_segment_chats_total{segment="__other__",outcome="contained"} 0+50x1200; ` +
 		`bot_segment_chats_total{segment="__other__",outcome="abandoned"} 0+1x768 818+50x400`, []string{"194h", "210h", "218h", "280h"}, nil},
 	{"BotHandoverRateHigh", "1m", `bot_chats_started_total 0+2x400; bot_handover_chats_total 0x120 0+1x60 60x220`, []string{"2h", "5h"}, []string{"3h"}},

@@ -350,4 +350,15 @@ func seriesMissing(sel selection, s Usage) {
 		Meaning:   "Prometheus does not store the classic histogram series that several alerts and panels need.",
 		Threshold: "Prometheus has the exporter's counters, but not the classic series of its histograms",
 	})
+
+	messages := sel.scope.Series(collectors.UserMessageCount.Numerator.Series[0]).EachOver("last_over_time", scrapeGapTolerance.window())
+	gauges := sel.last(collectors.Silence).And(sel.last(collectors.BaselineDeviation), perStream...)
+	sel.addAlert(Alert{
+		Suffix: "gauges", Module: "exporter", Settings: s, Labels: map[string]string{"state": "no_gauges"},
+		Expr:        messages.Where(">", 0).Unless(gauges, perStream...).Aggregate("group", sel.perInstallation()...),
+		Summary:     "Job {{ $labels.job }}: Prometheus lacks the exporter's gauges, so BotTrafficStopped and other alerts cannot fire.",
+		Description: "The exporter is older than the rules, or the scrape job drops series.",
+		Meaning:     "Prometheus does not have the gauges that `BotTrafficStopped` and the comparisons with usual values read.",
+		Threshold:   "Prometheus has user messages, but not the gauges for alerts",
+	})
 }

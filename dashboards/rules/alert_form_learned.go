@@ -39,27 +39,37 @@ func (i incidentAlert) series(scope promql.Scope, d *metric.Def) promql.Selector
 	return scope.Of(d)
 }
 
+func (i incidentAlert) canWorsen() bool { return i.test != baseline.Collapse }
+
+// worsenings returns the deviations of the worsenings, which have no direction.
+func (i incidentAlert) worsenings(scope promql.Scope) promql.Expr {
+	return scope.Of(collectors.IncidentWorsening).Is(collectors.BaselineKPI, i.baseline.Name).Each()
+}
+
 // rule completes a with the rule's query and texts.
 func (i incidentAlert) rule(sel selection, a Alert) Alert {
-	reaches := func(d *metric.Def) promql.Expr {
-		return i.series(sel.scope, d).Each().Max(sel.perBot(i.baseline.Per...)...).Where(">=", minDeviation(sel.settings))
-	}
 	if a.Settings == nil {
 		a.Settings = sel.settings
 	}
-	a.Module = moduleOf(i.baseline.Measures[0].KPI.Numerator.Series[0].Metric)
-	a.Expr = reaches(collectors.BaselineDeviation)
+	a.Module = moduleOfBaseline(i.baseline)
 	a.Threshold = i.problem
-	a.comment = "If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks."
+	gauges := i.series(sel.scope, collectors.BaselineDeviation).Each()
+	subject := sel.perBot(i.baseline.Per...)
 	switch common := a.Settings.common(); {
 	case len(i.baseline.Causes) == 0:
 	case common.Standalone || common.Severity == critical:
-		a.Expr = a.Expr.Or(reaches(collectors.IncidentExplained))
+		gauges = i.series(sel.scope, collectors.IncidentExplained).Each().Where(">", 0).Or(gauges)
 	case len(i.baseline.Causes) == 1:
 		a.Threshold += ", unless LLM errors explain it"
 	default:
-		a.Threshold += ", unless an incident of the whole bot explains it"
+		a.Threshold += ", unless another incident explains it"
 	}
+	if i.canWorsen() { // its label makes a worsening a new alert
+		gauges = i.worsenings(sel.scope).Or(gauges)
+		subject = append(subject, collectors.Worsened)
+		a.comment = "The gauges stay at 1 or more until a recovery, or for 3 weeks."
+	}
+	a.Expr = lastKnown(gauges.Max(subject...)).Where(">=", minDeviation(sel.settings))
 
 	// The gauge already allows for chance, so the rule waits only if the user asked for it.
 	if sel.settings.common().For == sel.spec.defaults.common().For {
@@ -69,6 +79,9 @@ func (i incidentAlert) rule(sel selection, a Alert) Alert {
 	a.Labels = map[string]string{alertBaseline.Name: learned}
 	a.period = 12 * hour
 	a.Description = a.Meaning + a.Description
+	if i.canWorsen() {
+		i.prefix += `{{ if index $labels "worsened" }}much worse now: {{ end }}`
+	}
 	a.Summary = i.prefix + i.problem + "."
 	a.facts = i.facts(sel.builder)
 	a.linkStart = i.linkStart(sel.builder, a.Range())

@@ -62,15 +62,39 @@ func kindsOf(alerts []promtest.Alert) string {
 func hoursAfterOnset(at time.Time) float64 { return at.Sub(afterEpoch(onset)).Hours() }
 
 func TestLearnedRuleIsOneComparison(t *testing.T) {
-	const comparison = `^max by \([a-z, ]+\) \(bot_baseline_deviation\{[^{}]+\}\) >= 1$`
+	const gauges = `(bot_incident_worsening_deviation\{[^{}]+\}\sor )?bot_baseline_deviation\{[^{}]+\}`
+	const comparison = `^last_over_time\(max by \([a-z, ]+\) \(` + gauges + `\)\[6h:1m\]\) >= 1$`
 	cfg := Defaults()
 	cfg.Replicas = []string{"instance"}
-	rules := slices.DeleteFunc(append(AlertRules(Defaults()), AlertRules(cfg)...), func(a *Alert) bool { return a.Suffix != learned })
-	require.Len(t, rules, 2*10)
+	rules := slices.DeleteFunc(append(AlertRules(Defaults()), AlertRules(cfg)...), func(a *Alert) bool {
+		return a.Labels[alertBaseline.Name] != learned
+	})
+	require.Len(t, rules, 2*14)
 	for _, a := range rules {
 		assert.Regexp(t, comparison, a.expr)
-		assert.Zero(t, a.For, a.Name)
+		awaitsLateEvents := a.Name == "BotEventsMissing" || a.Name == "BotTrafficStopped"
+		assert.Equal(t, awaitsLateEvents, a.For > 0, a.Name)
 	}
+}
+
+func TestIncidentStaysOpenWhileTheExporterIsAwayForHours(t *testing.T) {
+	for away, want := range map[int]string{30: "warning resolved", 350: "warning resolved", 390: "warning resolved warning resolved"} {
+		series := fmt.Sprintf(`bot_baseline_deviation{kpi="llm_errors"} 3x29 stale _x%d 3x29 0x30`, away)
+		h := firingCase{interval: "1m", series: series}.history(t)
+		assert.Equal(t, want, h.notifications(t, rulesNamed(t, llmErrors, "{}"), 0, Duration(away+75)*minute, minute), "%d minutes", away)
+	}
+}
+
+func TestOutageDuringAnIncidentIsANewAlert(t *testing.T) {
+	h := handoverBot(t, "a", 100, 0.1, phase{48, 100, 0.22}, phase{6, 100, 0.9}, phase{12, 100, 0.22})
+	alerts := h.afterOnset(t, "{}", 66)
+	require.Equal(t, "learned warning, learned warning", kindsOf(alerts))
+	first, outage := alerts[0], alerts[1]
+	assert.GreaterOrEqual(t, hoursAfterOnset(first.Until), 66.0, "the first alert continues")
+	assert.Equal(t, "once", outage.Labels.Get("worsened"))
+	assert.InDelta(t, 48.5, hoursAfterOnset(outage.From), 0.5)
+	assert.InDelta(t, 55, hoursAfterOnset(outage.Until), 1)
+	assert.Regexp(t, `: much worse now: \d+ of \d+ chats had a handover since Jan 18`, outage.Annotation(t, "summary", outage.From))
 }
 
 func TestLearnedRuleTakesTheMaximumOverReplicasAndPartitions(t *testing.T) {

@@ -27,9 +27,11 @@ type shareAlert struct {
 
 	per        []metric.Label   // additional grouping labels
 	prefix     string           // template that starts the summary and names its subject; defaults to the bot and channel
-	minCountOf collectors.Count // the count that must reach the min_count setting; defaults to the denominator
-	counted    string           // describes minCountOf; defaults to wholes
+	minOfParts bool             // the numerator must reach the min_count setting, instead of the denominator
+	counted    string           // describes the count that must reach it; defaults to wholes
 	reported   collectors.Count // if set, the bot must have had such events before the window, or it may not report them
+
+	orElse func(sel selection, w Duration) promql.Expr // if set, the denominators that would be missing otherwise
 }
 
 // description returns a sentence, without its period, that spells out what the ratio measures.
@@ -37,13 +39,22 @@ func (a shareAlert) description(w Duration) string {
 	return fmt.Sprintf("In the last %s, {{ $value | humanizePercentage }} of %s %s", w.words(), a.wholes, a.parts)
 }
 
-// measured returns the ratio in a window whose denominator is at least minCount.
-func (a shareAlert) measured(sel selection, w Duration, minCount float64) promql.Expr {
+// whole returns the denominator in a window.
+func (a shareAlert) whole(sel selection, w Duration) promql.Expr {
 	whole := sel.count(a.kpi.Denominator, w, 0, a.per...)
 	if parts := a.kpi.Denominator.Series; len(parts) == 2 && parts[0].Metric.PerPair() { // they have the same labels
 		increase := func(i int) promql.Expr { return sel.scope.Series(parts[i]).Increase(w.window()) }
 		whole = increase(0).Add(increase(1)).Sum(sel.perBot(a.per...)...)
 	}
+	if a.orElse != nil {
+		whole = whole.Or(a.orElse(sel, w))
+	}
+	return whole
+}
+
+// measured returns the ratio in a window whose denominator is at least minCount.
+func (a shareAlert) measured(sel selection, w Duration, minCount float64) promql.Expr {
+	whole := a.whole(sel, w)
 	if minCount > 0 {
 		whole = whole.Where(">=", minCount)
 	}
@@ -57,10 +68,10 @@ const longWindow = 6 * hour
 // once recent data is back below the threshold.
 func (a shareAlert) above(sel selection, s Share, w Duration) promql.Expr {
 	ratio := func(w Duration, minCount float64) promql.Expr {
-		if a.minCountOf.Series == nil {
+		if !a.minOfParts {
 			return a.measured(sel, w, minCount)
 		}
-		return sel.withMinCount(a.measured(sel, w, 0), a.minCountOf, w, 0, minCount, a.per...)
+		return sel.count(a.kpi.Numerator, w, 0, a.per...).Where(">=", minCount).Div(a.whole(sel, w))
 	}
 	e := ratio(w, s.MinCount).Where(">", s.Above)
 	switch last := w / 4; {

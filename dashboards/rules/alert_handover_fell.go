@@ -3,6 +3,7 @@ package rules
 import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/baseline"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
@@ -24,13 +25,39 @@ func (f fallAlert) add(sel selection, s ShareDrop) {
 	}.rule(sel, Alert{Meaning: "Users have almost stopped asking for a human agent. The handover feature may be broken."})
 	a.comment = "The gauge reaches 1 when the rate is clearly below a tenth of its usual value, and stays there until handovers return."
 	if s.Chosen { // the default factor finds smaller falls than the exporter does
-		a.Expr = a.Expr.Or(earlier.Expr)
+		a.Expr = promql.Union(a.Expr, earlier.Expr, f.belowUsual(sel, s))
 		a.Summary = botChannelPrefix + "far fewer chats than usual have a handover."
-		a.Threshold = "the handover rate is below {factor:percent} of the rates yesterday and last week, or if " + a.Threshold
+		a.Threshold = "the handover rate is below {factor:percent} of its usual value or of the rates yesterday and last week, or if " + a.Threshold
 		a.facts = ""
 		a.pending = nil
 	}
 	sel.addAlert(a)
+}
+
+// belowUsual returns the number of handovers in the first window that is clearly below the factor. The long windows suit small bots.
+func (f fallAlert) belowUsual(sel selection, s ShareDrop) promql.Expr {
+	const (
+		byChance = 3 // handovers
+		// When the clocks change, a help desk opens an hour off its usual time, so a fall in a short window must last longer.
+		lasting = 100 * minute
+	)
+	total := func(d *metric.Def, w, ago Duration) promql.Expr {
+		return sel.count(collectors.All(d).Is(collectors.BaselineKPI.Name, f.baseline.Name), w, ago)
+	}
+	low := func(w, ago Duration) promql.Expr {
+		limit := promql.Number(s.Factor).Mul(total(collectors.BaselineExpected, w, ago)).Sub(promql.Number(byChance))
+		return total(collectors.BaselineObserved, w, ago).Compare("<", limit)
+	}
+	firing := sel.wasFiring(sel.firing(sel.spec.key))
+	halved := total(collectors.BaselineObserved, day, 0).Compare("<", total(collectors.BaselineExpected, day, 0).Div(promql.Number(2)))
+	long := promql.Union(low(day, 0), low(3*day, 0), low(week, 0), halved.And(firing, sel.perBot()...))
+	var short []promql.Expr
+	for _, w := range []Duration{3 * hour, 12 * hour} {
+		short = append(short, low(w, 0).And(low(w, lasting)))
+		recovered := total(collectors.BaselineExpected, w, 0).Div(promql.Number(2)).Add(promql.Number(byChance))
+		long = long.Unless(total(collectors.BaselineObserved, w, 0).Compare(">", recovered))
+	}
+	return promql.Union(append(short, long)...)
 }
 
 // belowEarlierDays returns the rule that the alert's settings configure. It expects today's number of chats times the

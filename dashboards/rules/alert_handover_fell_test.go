@@ -78,3 +78,21 @@ func TestHandoverFellKeepsTheMeaningOfAWrittenFactor(t *testing.T) {
 		}
 	}
 }
+
+func TestWrittenFactorFindsAFallOfASmallBot(t *testing.T) {
+	rules := rulesNamed(t, fellAlert, forAllBots(fellAlert, "factor: 0.33"))
+	for hourly, within := range map[float64]float64{8: 70, 40: 15, 400: 5} {
+		h := handoverBot(t, "a", hourly, 0.11, phase{72, hourly, 0.025}, phase{48, hourly, 0.11})
+		alerts := h.evaluate(t, rules, onset, onset+120*time.Hour, coarseStep)
+		require.Len(t, alerts, 1, "%v chats an hour", hourly)
+		assert.Less(t, hoursAfterOnset(alerts[0].From), within, "%v chats an hour", hourly)
+		assert.InDelta(t, 72+8, hoursAfterOnset(alerts[0].Until), 8, "%v chats an hour", hourly)
+	}
+}
+
+func TestWrittenFactorIgnoresAClockChange(t *testing.T) {
+	const step = 5 * time.Minute
+	rules := rulesNamed(t, fellAlert, forAllBots(fellAlert, "factor: 0.33"))
+	h := helpDesk(t, 80, func(day int) int { return 8 + day/learningDays })
+	assert.Empty(t, h.evaluate(t, rules, onset, onset+30*time.Hour, step))
+}

@@ -64,7 +64,7 @@ func kpiAlerts() []alertSpec {
 			}
 			e := sel.withMinCount(long, collectors.Takeovers.Numerator, w, 0, few)
 			e = e.Unless(anyAccepted(w), sel.perBot()...).And(anyAccepted(6*hour), sel.perBot()...)
-			return e.And(sel.minCountAround(accepted, w, day).Where(">=", few)).Unless(sel.minCountAround(accepted, w, week).Where("==", 0))
+			return e.And(sel.minCountAround(accepted, w, day).Where(">", 0)).Unless(sel.minCountAround(accepted, w, week).Where("==", 0))
 		}, Alert{
 			Window: "now",
 			Summary: botChannelPrefix + "a user has been waiting {{ $value | humanizeDuration }} for a human agent " +
@@ -75,8 +75,8 @@ func kpiAlerts() []alertSpec {
 			Threshold: "a user has waited longer than {above} for a human agent. Only requests from the last hour are " +
 				"considered. There must have been at least 5 requests in the last 30m, and no human agent accepted " +
 				"any request in that time. To avoid alerts outside working hours, human agents must have accepted " +
-				"requests in the last 6h. They must also have done so at this time yesterday and, if the data exists, " +
-				"last week",
+				"requests in the last 6h. They must also have done so in each half hour around this time yesterday and, " +
+				"if the data exists, last week",
 		}).namedAs("BotHandoverWaitLong"),
 		alert("BotHandoverUnanswered", Share{
 			Common: Common{Severity: warning, For: 15 * minute}, Windows: []Duration{day}, Above: 0.5, MinCount: 50,
@@ -227,6 +227,7 @@ func kpiAlerts() []alertSpec {
 			impact:  "Events reach the NATS stream long after they happen, so the KPIs are out of date.",
 			meaning: "Events reach the NATS stream long after they happen, so the KPIs are out of date.",
 		}.high).withoutWhy(),
+		alert("BotEventsMissing", Common{Severity: warning, For: 15 * minute}, selection.eventsMissing).explainedBy(llmErrors).withoutWhy(),
 	}
 }
 

@@ -78,6 +78,12 @@ func (sel selection) minCountAround(c collectors.Count, w, ago Duration) promql.
 	return sel.count(c, w, 0).OverAgo("min_over_time", (3 * hour).window(), (30 * minute).window(), (ago - 90*minute).window())
 }
 
+// lastKnown fills the gaps in an expression, so that an outage of the exporter or of NATS does not resolve the alert. Series
+// that are gone for good, as after a job was renamed, keep their alerts for just as long.
+func lastKnown(e promql.Expr) promql.Expr {
+	return e.Over("last_over_time", (6 * hour).window(), minute.window())
+}
+
 // countAbove returns an alert condition that is true if a count exceeds its threshold.
 func countAbove(count collectors.Count, per ...metric.Label) func(selection, Count) promql.Expr {
 	return func(sel selection, s Count) promql.Expr {

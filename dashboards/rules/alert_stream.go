@@ -30,11 +30,12 @@ func streamAlerts() []alertSpec {
 		alert("BotEventsRejectedHigh", Share{
 			Common: Common{Severity: warning, For: 5 * minute}, Windows: []Duration{30 * minute}, Above: 0.1, MinCount: 10,
 		}, shareAlert{
-			kpi: rejected, minCountOf: rejected.Numerator, per: []metric.Label{collectors.Events.Label("kind")},
+			kpi: rejected, minOfParts: true, per: []metric.Label{eventKind}, orElse: rejectedWithoutKind,
 			prefix: "Job {{ $labels.job }}, {{ with index $labels \"kind\" }}event type {{ . }}{{ else }}unknown event type{{ end }}: ",
 			rate:   "rejection rate", wholes: "events of this type", counted: "rejected events",
-			parts:   "were rejected as invalid and are missing from the KPIs",
-			meaning: "The exporter rejects a high percentage of the events of one type, because they are invalid.",
+			parts: "were rejected as invalid and are missing from the KPIs",
+			meaning: "The exporter rejects a high percentage of the events of one type, because they are invalid. Malformed messages, " +
+				"dead letters and events of unknown type count as one type, if they are more than 0.1% of all events.",
 		}.high),
 		alert("BotEventsLost", Loss{
 			Common: Common{Severity: critical}, Window: hour, Above: 0, Many: 100,
@@ -73,6 +74,16 @@ func streamAlerts() []alertSpec {
 			Threshold: "label values were replaced by `__other__` more than {above} times in the last {window}",
 		}).namedAs("BotSeriesNearLimit"),
 	}
+}
+
+var eventKind = collectors.Events.Label("kind")
+
+// rejectedWithoutKind returns the number of rejected messages whose event type is unknown. No valid event has that type, so
+// their rejection rate is 100%. They are left out if they are only strays among the valid events.
+func rejectedWithoutKind(sel selection, w Duration) promql.Expr {
+	const strayShare = 0.001
+	strays := promql.Number(strayShare).Mul(sel.count(collectors.All(collectors.Events), w, 0))
+	return sel.count(collectors.RejectedEvents.Numerator, w, 0, eventKind).CompareOn(">", strays, sel.perInstallation()...)
 }
 
 // spanAlerts returns the alerts on the span stream, from which receivers derive chats. Their

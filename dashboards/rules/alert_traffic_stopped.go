@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/configfile"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
@@ -25,6 +26,7 @@ func (sel selection) trafficStopped(s NoTraffic) {
 	t.s.Common = lowered(s.Common)
 	t.addHourly(s.SmallWindow, s.SmallAbove, collectors.AnyOnset)
 	t.addQuiet()
+	t.addTrickle()
 }
 
 // trafficAlert builds the rules of BotTrafficStopped.
@@ -38,6 +40,11 @@ func (t trafficAlert) silence() promql.Expr {
 	return t.sel.scope.Of(collectors.Silence).Each().Min(t.sel.perBot()...)
 }
 
+// zero returns 0 for each bot that the exporter serves, even if an older exporter has removed its gauges in "relearn".
+func (t trafficAlert) zero() promql.Expr {
+	return promql.Number(0).Mul(t.sel.scope.Series(t.messages.Series[0]).Each().Max(t.sel.perBot()...))
+}
+
 func (t trafficAlert) addHourly(w Duration, above float64, onset string) {
 	usual := t.sel.scope.Of(collectors.SilenceUsual).Is(collectors.SilenceOnset, onset).Now().Sum(t.sel.perBot()...)
 	threshold := "At this time yesterday or last week, the bot must have received more than " + formatNumber(above) + " messages per hour"
@@ -45,7 +52,7 @@ func (t trafficAlert) addHourly(w Duration, above float64, onset string) {
 		threshold += ". It must also have had traffic earlier in the day"
 	}
 	// The query yields 0 if there is no silence, and nothing if the exporter cannot tell.
-	notSilent := promql.Number(0).Mul(t.silence().Where("<", w.seconds()))
+	notSilent := t.zero().Unless(t.silence().Where(">=", w.seconds()))
 	stopped := lastKnown(notSilent.Or(t.unlessBehind(usual, w))).Where(">", above)
 	t.add(w, stopped, `it usually gets at least {{ $value | printf "%.0f" }} per hour at such a time`, threshold)
 }
@@ -56,11 +63,33 @@ func (t trafficAlert) addQuiet() {
 	missed := t.sel.count(t.messages, day, week).Where(">", t.s.QuietAbove).Unless(t.sel.count(t.messages, day, 0).Where(">", 0))
 	days := missed.Over("count_over_time", (w + weekend).window(), day.window())
 	// The other rules give up after a week. If this rule outlasted them, it would notify about the same outage again.
-	silent := lastKnown(t.silence()).Where(">=", w.seconds()).Where("<", max(week, w+2*weekend).seconds())
+	silent := lastKnown(t.silence().Or(t.zero())).Where(">=", w.seconds()).Where("<", max(week, w+2*weekend).seconds())
 	t.add(w, days.Where(">=", float64(w/day)).And(silent), "it got messages on {{ $value }} of the same weekdays a week earlier",
 		fmt.Sprintf("On the same weekdays a week earlier, the bot must have received more than %s messages per day",
 			formatNumber(t.s.QuietAbove)))
 }
+
+// addTrickle adds the rule for an outage in which a few messages still arrive, for example from an uptime probe.
+func (t trafficAlert) addTrickle() {
+	incident := incidentAlert{
+		baseline: collectors.TrafficBaseline, test: baseline.Collapse, prefix: botChannelPrefix,
+		problem: "hardly any of the usual user messages have arrived",
+	}
+	a := incident.rule(t.sel, Alert{Settings: t.s, Meaning: trafficMeaning})
+	a.Module = "traffic"
+	a.Threshold = "the bot gets less than about 15% of its usual user messages"
+	a.Window = "now" // it suppresses the warnings about the pauses between these messages
+	a.Suffix = ""
+	a.Description = trafficDescription
+	a.Expr = t.unlessMuted(a.Expr, t.s.Window)
+	a.pending = new(max(t.s.For, 15*minute)) // the first minutes after a silence look the same
+	t.sel.addAlert(a)
+}
+
+const (
+	trafficMeaning     = "The bot receives no or hardly any user messages at a time when it usually receives some."
+	trafficDescription = "Either users cannot reach the bot, or its events are not reaching the exporter."
+)
 
 // add adds the rule for one window.
 func (t trafficAlert) add(w Duration, stopped promql.Expr, usual, threshold string) {
@@ -71,16 +100,10 @@ func (t trafficAlert) add(w Duration, stopped promql.Expr, usual, threshold stri
 	t.sel.addAlert(Alert{
 		Window: w.String(), Module: "traffic", Settings: t.s, period: w, Expr: t.unlessMuted(stopped, w), comment: comment,
 		Summary:     botChannelPrefix + "no user messages for " + w.amount() + " or more, although " + usual + ".",
-		Description: "Either users cannot reach the bot, or its events are not reaching the exporter.",
-		Meaning:     "The bot receives no user messages at a time when it usually receives some.",
+		Description: trafficDescription, Meaning: trafficMeaning,
 		Threshold: fmt.Sprintf("there were no user messages for %s at a time that usually has some, and keeps firing until they return. "+
 			"It gives up after about a week. %s", w, threshold),
 	})
-}
-
-// lastKnown fills the gaps in an expression, so that an outage of the exporter or of NATS does not resolve the alert.
-func lastKnown(e promql.Expr) promql.Expr {
-	return e.Over("last_over_time", (2 * hour).window(), minute.window())
 }
 
 // unlessBehind removes the silences that the exporter sees only because it is still counting older messages, or was

@@ -32,13 +32,21 @@ func (i incidentAlert) facts(b *builder) string {
 
 	sample := value(observations, countFormat) + " " + i.sample
 	const since = `since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC`
-	text := fmt.Sprintf("%s of %s %s, where %s usual", value(observed, countFormat), sample, since, value(expected, countWithVerb))
-	if i.baseline.Scale != baseline.Rate {
+	start := declareSubject(b.perBot(i.baseline.Per...), i.matchers()...) + i.prefix
+	ifOpen := withQuery(incidentStart(scope))
+	var text string
+	switch {
+	case i.baseline.Presence:
+		return fmt.Sprintf("%s%s%s %s, where %s are usual{{ end }}.", start, i.problem, ifOpen, since, value(expected, countFormat))
+	case i.baseline.Volume:
+		return fmt.Sprintf("%s%s%s %s{{ end }}.", start, i.problem, ifOpen, since)
+	case i.baseline.Scale == baseline.Rate:
+		text = fmt.Sprintf("%s of %s %s, where %s usual", value(observed, countFormat), sample, since, value(expected, countWithVerb))
+	default:
 		text = fmt.Sprintf("%s averaged %s %s, where %s is usual",
 			sample, value(observed.Div(observations), averageFormat), since, value(expected.Div(observations), averageFormat))
 	}
-	subject := declareSubject(b.perBot(i.baseline.Per...), i.matchers()...)
-	return subject + i.prefix + withQuery(incidentStart(scope)) + text + "{{ else }}" + i.problem + "{{ end }}."
+	return start + ifOpen + text + "{{ else }}" + i.problem + "{{ end }}."
 }
 
 // linkStart returns a template for the start of the dashboard link's time range, which is shortly before the incident began.

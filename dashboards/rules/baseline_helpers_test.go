@@ -29,11 +29,14 @@ func (h history) withBaselines(t *testing.T, step, until time.Duration) history 
 	for _, module := range catalog() {
 		for _, b := range module.Baselines {
 			for _, m := range b.Measures {
+				if m.KPI.Denominator.Series == nil { // only events can feed this baseline
+					continue
+				}
 				by := slices.Concat(perBot, []metric.Label{queries.Instance}, b.Per[:min(len(b.Per), 1)])
 				total := func(c collectors.Count) queries.Expr { return queries.Rules().Series(c.Series[0]).Each().Sum(by...) }
 				counts := total(m.KPI.Denominator)
 				sums := queries.Number(0).Mul(counts)
-				if len(b.Tests) > 0 {
+				if !b.Volume {
 					sums = total(m.KPI.Numerator).Or(sums).And(counts)
 				}
 				if b.Scale == baseline.Score {
@@ -115,11 +118,20 @@ func (s *monitored) scrape(now int64) {
 			add(gauge{collectors.IncidentExpected, "direction", direction}, status.Expected)
 		}
 	}
+	for i, times := range collectors.Worsened.Values {
+		if s.HasWorsened(i) {
+			add(gauge{collectors.IncidentWorsening, "worsened", times}, s.Status(0, now).Worsened[i])
+		}
+	}
+	if !s.baseline.GaugesOnly {
+		add(gauge{def: collectors.BaselineObserved}, s.Totals().Observed)
+		add(gauge{def: collectors.BaselineExpected}, s.Totals().Expected)
+	}
 	if s.baseline.Threshold.Value > 0 {
 		add(gauge{def: collectors.RecentRate}, s.Recent(now))
 		add(gauge{def: collectors.ThresholdApplies}, map[bool]float64{true: 1}[s.ThresholdApplies(now)])
 	}
-	if len(s.baseline.Tests) == 0 {
+	if s.baseline.Volume {
 		silence := s.Silence(now)
 		add(gauge{def: collectors.Silence}, silence.Length.Truncate(time.Second).Seconds())
 		add(gauge{collectors.SilenceUsual, "onset", collectors.AnyOnset}, silence.Usual)

@@ -18,7 +18,7 @@ type Config struct {
 	Selector string `yaml:"-"` // comma-separated matchers for all metrics, shared with the dashboards
 	Folder   string `yaml:"-"` // title of the Grafana folder, shared with the dashboards
 
-	Panels          map[string]Panel `yaml:"-"` // the panel that shows each alert, keyed by Alert.Key
+	Panels          map[string]Panel `yaml:"-"` // the panel that shows each alert, keyed by Alert.PanelKey
 	ProvisionedUIDs []string         `yaml:"-"` // UIDs of alerts that earlier runs may have provisioned in Grafana
 
 	Installation     []string `yaml:"installation_labels" doc:"Target labels that identify an installation. Alerts fire separately for each installation and keep these labels, except replica_labels. They always keep job."`

@@ -103,6 +103,7 @@ func firingLabels(a *Alert) map[string]string {
 	for _, label := range a.Expr.Labels() {
 		labelSet[label] = "one"
 	}
+	delete(labelSet, "worsened")
 	return labelSet
 }
 
@@ -210,25 +211,36 @@ var exporterOutages = []string{"BotExporterDown", "BotExporterNotReady", "BotExp
 // shouldInhibit reports whether one alert makes the notification for another alert on the same subject redundant.
 func shouldInhibit(source, target map[string]string) bool {
 	botWide := map[string][]string{"escalated": {"BotHandoverRateHigh"}, "abandoned": {"BotChatsAbandoned", "BotSilent"}}
-	causes := map[string]string{"BotCSATLow": "BotCSATDropped", "BotChatsAbandoned": "BotSilent"}
+	causes := map[string][]string{
+		"BotCSATLow": {"BotCSATDropped"}, "BotChatsAbandoned": {"BotSilent"}, "BotEventsMissing": {"BotSilent", "BotTrafficStopped"},
+		"BotEventsRejectedHigh": {"BotEventsAllRejected"},
+	}
+	isIdleDesk := func(alert map[string]string) bool {
+		return alert["alertname"] == "BotHandoverWaitLong" && alert["window"] == "now"
+	}
+	slowerAlerts := []string{"BotHandoverUnanswered", "BotCSATResponseCollapsed"}
 	switch name := source["alertname"]; {
 	case target["severity"] == critical && source["severity"] != critical:
 		return false
 	case slices.Contains(exporterOutages, name):
 		return target["module"] != "exporter"
 	case slices.Contains(botWide[target["outcome"]], name):
-		return true
+		return target["baseline"] != learned || target["severity"] == critical || name == "BotSilent"
 	case name == "BotModelErrorsHigh" && slices.Contains(llmOutageEffects, target["alertname"]):
-		mayBeUnrelated := source["baseline"] == fixed && target["baseline"] == learned
-		return target["severity"] != critical && !mayBeUnrelated
-	case causes[target["alertname"]] == name:
+		return target["severity"] != critical && target["baseline"] != learned && !isIdleDesk(target)
+	case slices.Contains(causes[target["alertname"]], name):
 		return target["severity"] != critical
-	case source["state"] == "no_classic_histograms", name != target["alertname"]:
+	case isIdleDesk(source) && target["alertname"] == "BotEventsMissing",
+		name == "BotEventsMissing" && slices.Contains(slowerAlerts, target["alertname"]):
+		return source["module"] == target["module"] && source["severity"] != info
+	case source["state"] != "", name != target["alertname"]:
 		return false
 	case source["outcome"] != target["outcome"], source["instance"] != target["instance"]:
 		return false
 	case source["severity"] != target["severity"]:
 		return source["severity"] != info
+	case source["worsened"] != "":
+		return target["worsened"] == "" && target["baseline"] == learned
 	case source["window"] == "":
 		return false
 	default:
@@ -249,6 +261,11 @@ func TestAlertmanagerInhibitsRedundantAlerts(t *testing.T) {
 					labelSet["outcome"] = "escalated"
 				}
 				all = append(all, labelSet)
+				if slices.Contains(a.Expr.Labels(), "worsened") {
+					worsened := maps.Clone(labelSet)
+					worsened["worsened"] = "once"
+					all = append(all, worsened)
+				}
 			}
 			for _, source := range all {
 				wholeJob := slices.Contains(exporterOutages, source["alertname"])
@@ -259,8 +276,7 @@ func TestAlertmanagerInhibitsRedundantAlerts(t *testing.T) {
 						if value == "one" && source[label] == "one" { // both alerts have this label
 							other := maps.Clone(target)
 							other[label] = "another"
-							wholeBot := source["alertname"] == "BotModelErrorsHigh" && target["alertname"] != source["alertname"]
-							ignored := wholeJob && !slices.Contains(cfg.Installation, label) || wholeBot && label == "channel"
+							ignored := wholeJob && !slices.Contains(cfg.Installation, label)
 							require.Equal(t, want && ignored, config.inhibits(source, other), "%s inhibits %s", source, other)
 						}
 					}

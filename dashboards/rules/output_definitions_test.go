@@ -149,7 +149,7 @@ func TestRuleDefinitionsForGrafana(t *testing.T) {
 	cfg.Folder = "Bots"
 	cfg.Datasource = "mimir"
 	cfg.RunbookURL = "https://wiki.example.com/"
-	cfg.Panels = map[string]Panel{"BotCSATLow": {Dashboard: "bot-satisfaction", ID: 17}}
+	cfg.Panels = map[string]Panel{"BotCSATLow satisfaction": {Dashboard: "bot-satisfaction", ID: 17}}
 	cfg.ProvisionedUIDs = []string{"bot-a2", "bot-a1", "bot-a2"}
 	file := grafanaProvisioning(cfg, alerts)
 	file.DeleteRules = file.DeleteRules[:3]

@@ -136,7 +136,7 @@ func (a *Alert) grafanaRule(cfg Config) grafanaRule {
 	if a.KeepFiring > 0 {
 		r.KeepFiringFor = a.KeepFiring.String()
 	}
-	if p, ok := cfg.Panels[a.Key]; ok { // Grafana shows the alert on this panel and links to it
+	if p, ok := cfg.Panels[a.PanelKey()]; ok { // Grafana shows the alert on this panel and links to it
 		r.Annotations["__dashboardUid__"] = p.Dashboard
 		r.Annotations["__panelId__"] = fmt.Sprint(p.ID)
 	}

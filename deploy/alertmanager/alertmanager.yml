@@ -19,7 +19,7 @@ route:
       matchers: ['severity="critical"']
       continue: true
     - receiver: operations
-      matchers: ['alertname=~"Bot(Exporter|Receiver|Events|Stream|Broker|Checkpoint|Config|Counted|Replicas|Series|Memory|Label|Traffic|Partition|Model|Tool).*"']
+      matchers: ['alertname=~"Bot(Exporter|Receiver|Events|Stream|Broker|Checkpoint|Config|Counted|Replicas|Series|Memory|Label|Traffic|Partition|Model|Tool).*"', 'module!~"handover|satisfaction"']
       routes:
         # The alerts for a bot's channels fire and resolve one after another. Collect the warnings in few notifications.
         - matchers: ['severity!="critical"', 'channel!=""']
@@ -89,38 +89,52 @@ inhibit_rules:
   - source_matchers: ['alertname=~"BotExporterDown|BotExporterNotReady|BotExporterLagging|BotStreamIdentityBroken"', 'severity="critical"']
     target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"']
     equal: [cluster, namespace, job]
-  # An LLM outage makes most KPIs of the bot worse, also on channels that have too few calls to show the outage itself.
-  - source_matchers: ['alertname="BotModelErrorsHigh"', 'severity!="info"', 'baseline!="fixed"']
-    target_matchers:
-      - 'alertname=~"Bot(AnswersSlow|ChatsAbandoned|CSATDropped|EvaluationScoreDropped|FallbackRateHigh|Handover.*|NegativeFeedbackHigh|SegmentUnhealthy|Silent)"'
-      - 'severity!="critical"'
-    equal: [cluster, namespace, job, bot]
-  # An error rate above the fixed threshold may be usual for the bot, so it does not suppress a KPI that is worse than usual.
+  # An LLM outage makes most KPIs of its channel worse. The exporter itself decides which incidents an outage explains, so
+  # the alerts with baseline="learned" are not suppressed. Neither is a help desk that accepts no requests (window="now").
   - source_matchers: ['alertname="BotModelErrorsHigh"', 'severity!="info"']
     target_matchers:
       - 'alertname=~"Bot(AnswersSlow|ChatsAbandoned|CSATDropped|EvaluationScoreDropped|FallbackRateHigh|Handover.*|NegativeFeedbackHigh|SegmentUnhealthy|Silent)"'
       - 'severity!="critical"'
       - 'baseline!="learned"'
-    equal: [cluster, namespace, job, bot]
-  # If the whole bot has a problem, so does every segment. The alert on the bot suppresses the segments' alerts on the same rate.
+      - 'window!="now"'
+    equal: [cluster, namespace, job, bot, channel]
+  # If the whole bot has a problem, so does every segment. The alert on the bot suppresses the segments' alerts on the same rate,
+  # unless the exporter has found that a segment has a problem of its own.
   - source_matchers: ['alertname="BotHandoverRateHigh"']
-    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"', 'severity!="critical"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"', 'severity!="critical"', 'baseline!="learned"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotHandoverRateHigh"', 'severity="critical"']
-    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"', 'severity="critical"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"']
-    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"', 'severity!="critical"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"', 'severity!="critical"', 'baseline!="learned"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"', 'severity="critical"']
-    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"', 'severity="critical"']
     equal: [cluster, namespace, job, bot, channel]
+  # Missing events notify once. An outage of the bot explains them, and they explain the slower alerts on the same events.
+  - source_matchers: ['alertname=~"BotSilent|BotTrafficStopped"', 'severity!="info"']
+    target_matchers: ['alertname="BotEventsMissing"', 'severity!="critical"']
+    equal: [cluster, namespace, job, bot, channel]
+  - source_matchers: ['alertname="BotHandoverWaitLong"', 'window="now"', 'severity!="info"']
+    target_matchers: ['alertname="BotEventsMissing"', 'severity!="critical"']
+    equal: [cluster, namespace, job, bot, channel, module]
+  - source_matchers: ['alertname="BotEventsMissing"', 'severity!="info"']
+    target_matchers: ['alertname=~"BotHandoverUnanswered|BotCSATResponseCollapsed"', 'severity!="critical"']
+    equal: [cluster, namespace, job, bot, channel, module]
+  - source_matchers: ['alertname="BotEventsAllRejected"', 'severity!="info"']
+    target_matchers: ['alertname="BotEventsRejectedHigh"', 'severity!="critical"']
+    equal: [cluster, namespace, job]
+  # If an incident becomes much worse, its new alert takes the place of the earlier alert.
+  - source_matchers: ['alertname=~"Bot.*"', 'worsened!=""']
+    target_matchers: ['alertname=~"Bot.*"', 'worsened=""', 'baseline="learned"']
+    equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, segment, outcome, evaluator]
   # A drop in CSAT also lowers the weekly average, and users abandon a silent bot. Notify about such an effect only if you made it critical.
   - source_matchers: ['alertname="BotCSATDropped"']
     target_matchers: ['alertname="BotCSATLow"', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotSilent"']
-    target_matchers: ['alertname="BotChatsAbandoned"', 'severity!="critical"']
+    target_matchers: ['alertname=~"BotChatsAbandoned|BotSegmentUnhealthy"', 'outcome!="escalated"', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel]
   # An alert suppresses the less severe alerts with the same name and subject. Keep these rules and those below, or one
   # long outage notifies you for each window of BotTrafficStopped.

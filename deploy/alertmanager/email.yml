@@ -40,7 +40,7 @@ route:
       matchers: ['severity="critical"']
       continue: true
     - receiver: operations
-      matchers: ['alertname=~"Bot(Exporter|Receiver|Events|Stream|Broker|Checkpoint|Config|Counted|Replicas|Series|Memory|Label|Traffic|Partition|Model|Tool).*"']
+      matchers: ['alertname=~"Bot(Exporter|Receiver|Events|Stream|Broker|Checkpoint|Config|Counted|Replicas|Series|Memory|Label|Traffic|Partition|Model|Tool).*"', 'module!~"handover|satisfaction"']
       routes:
         - matchers: ['severity!="critical"', 'channel!=""']
           group_interval: 30m
@@ -61,34 +61,45 @@ inhibit_rules:
   - source_matchers: ['alertname=~"BotExporterDown|BotExporterNotReady|BotExporterLagging|BotStreamIdentityBroken"', 'severity="critical"']
     target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"']
     equal: [cluster, namespace, job]
-  - source_matchers: ['alertname="BotModelErrorsHigh"', 'severity!="info"', 'baseline!="fixed"']
-    target_matchers:
-      - 'alertname=~"Bot(AnswersSlow|ChatsAbandoned|CSATDropped|EvaluationScoreDropped|FallbackRateHigh|Handover.*|NegativeFeedbackHigh|SegmentUnhealthy|Silent)"'
-      - 'severity!="critical"'
-    equal: [cluster, namespace, job, bot]
   - source_matchers: ['alertname="BotModelErrorsHigh"', 'severity!="info"']
     target_matchers:
       - 'alertname=~"Bot(AnswersSlow|ChatsAbandoned|CSATDropped|EvaluationScoreDropped|FallbackRateHigh|Handover.*|NegativeFeedbackHigh|SegmentUnhealthy|Silent)"'
       - 'severity!="critical"'
       - 'baseline!="learned"'
-    equal: [cluster, namespace, job, bot]
+      - 'window!="now"'
+    equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotHandoverRateHigh"']
-    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"', 'severity!="critical"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"', 'severity!="critical"', 'baseline!="learned"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotHandoverRateHigh"', 'severity="critical"']
-    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"', 'severity="critical"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"']
-    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"', 'severity!="critical"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"', 'severity!="critical"', 'baseline!="learned"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"', 'severity="critical"']
-    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"', 'severity="critical"']
     equal: [cluster, namespace, job, bot, channel]
+  - source_matchers: ['alertname=~"BotSilent|BotTrafficStopped"', 'severity!="info"']
+    target_matchers: ['alertname="BotEventsMissing"', 'severity!="critical"']
+    equal: [cluster, namespace, job, bot, channel]
+  - source_matchers: ['alertname="BotHandoverWaitLong"', 'window="now"', 'severity!="info"']
+    target_matchers: ['alertname="BotEventsMissing"', 'severity!="critical"']
+    equal: [cluster, namespace, job, bot, channel, module]
+  - source_matchers: ['alertname="BotEventsMissing"', 'severity!="info"']
+    target_matchers: ['alertname=~"BotHandoverUnanswered|BotCSATResponseCollapsed"', 'severity!="critical"']
+    equal: [cluster, namespace, job, bot, channel, module]
+  - source_matchers: ['alertname="BotEventsAllRejected"', 'severity!="info"']
+    target_matchers: ['alertname="BotEventsRejectedHigh"', 'severity!="critical"']
+    equal: [cluster, namespace, job]
+  - source_matchers: ['alertname=~"Bot.*"', 'worsened!=""']
+    target_matchers: ['alertname=~"Bot.*"', 'worsened=""', 'baseline="learned"']
+    equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, segment, outcome, evaluator]
   - source_matchers: ['alertname="BotCSATDropped"']
     target_matchers: ['alertname="BotCSATLow"', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotSilent"']
-    target_matchers: ['alertname="BotChatsAbandoned"', 'severity!="critical"']
+    target_matchers: ['alertname=~"BotChatsAbandoned|BotSegmentUnhealthy"', 'outcome!="escalated"', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname=~"Bot.*"', 'severity="critical"']
     target_matchers: ['alertname=~"Bot.*"', 'severity="warning"']

@@ -11,9 +11,15 @@ spec:
       interval: 1m
       rules:
         # Fires if the chat handover rate is higher than usual, unless LLM errors explain it.
-        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
+        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotHandoverRateHigh
-          expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="up"}) >= 1
+          expr: |-
+            last_over_time(
+              max by (cluster, namespace, job, bot, channel, worsened) (
+                bot_incident_worsening_deviation{kpi="handover"}
+                or bot_baseline_deviation{kpi="handover",direction="up"}
+              )[6h:1m]
+            ) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -23,7 +29,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
             description: 'Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} chats had a handover since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the chat handover rate is higher than usual{{ end }}.'
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} chats had a handover since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the chat handover rate is higher than usual{{ end }}.'
         # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%.
         # The threshold does not apply to an incident that the exporter has found, or to a bot that usually reaches 24% or is new and below 85%.
         - alert: BotHandoverRateHigh
@@ -49,7 +55,7 @@ spec:
         # Fires if handovers have almost stopped, unless LLM errors explain it.
         # The gauge reaches 1 when the rate is clearly below a tenth of its usual value, and stays there until handovers return.
         - alert: BotHandoverFell
-          expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"}) >= 1
+          expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})[6h:1m]) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -82,7 +88,7 @@ spec:
             and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[30m])) >= 5
             unless on (cluster, namespace, job, bot, channel) increase(bot_handover_wait_seconds_count[30m]) > 0
             and on (cluster, namespace, job, bot, channel) increase(bot_handover_wait_seconds_count[6h]) > 0
-            and min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 1350m) >= 5
+            and min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 1350m) > 0
             unless min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 9990m) == 0
           for: 2m
           keep_firing_for: 10m
@@ -114,6 +120,20 @@ spec:
             description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverUnanswered{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverUnanswered.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the missed handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day (threshold 50%).'
+        # Fires if hardly any handovers have been accepted, unless another incident explains it.
+        - alert: BotEventsMissing
+          expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})[6h:1m]) >= 1
+          for: 15m
+          keep_firing_for: 10m
+          labels:
+            baseline: learned
+            module: handover
+            severity: warning
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&to=now
+            description: 'Events that usually follow the bot''s chats have stopped.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="acceptances"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: hardly any handovers have been accepted{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f" }} are usual{{ end }}.'
     - name: bot-chats.alerts
       interval: 1m
       rules:
@@ -190,9 +210,9 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 response time was {{ $value | humanizeDuration }} in the last 10 minutes (threshold 10 seconds).'
         # Fires if the fallback rate is higher than usual, unless LLM errors explain it.
-        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
+        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotFallbackRateHigh
-          expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="fallback"}) >= 1
+          expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="fallback"} or bot_baseline_deviation{kpi="fallback"})[6h:1m]) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -202,7 +222,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
             description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotFallbackRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} bot messages were fallbacks since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the fallback rate is higher than usual{{ end }}.'
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} bot messages were fallbacks since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the fallback rate is higher than usual{{ end }}.'
         # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, and keeps firing until its recent value is below 17%.
         # The threshold does not apply to an incident that the exporter has found, or if very few chats raise the rate.
         - alert: BotFallbackRateHigh
@@ -227,9 +247,9 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 20%).'
         # Fires if the abandonment rate is higher than usual, unless LLM errors explain it.
-        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
+        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotChatsAbandoned
-          expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="abandonment"}) >= 1
+          expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="abandonment"} or bot_baseline_deviation{kpi="abandonment"})[6h:1m]) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -239,7 +259,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
             description: 'A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotChatsAbandoned{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} engaged chats were abandoned since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the abandonment rate is higher than usual{{ end }}.'
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} engaged chats were abandoned since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the abandonment rate is higher than usual{{ end }}.'
         # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and keeps firing until its recent value is below 25.5%.
         # The threshold does not apply to an incident that the exporter has found.
         - alert: BotChatsAbandoned
@@ -266,10 +286,10 @@ spec:
     - name: bot-segments.alerts
       interval: 1m
       rules:
-        # Fires if a segment's escalation or abandonment rate is higher than usual, unless an incident of the whole bot explains it.
-        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
+        # Fires if a segment's escalation or abandonment rate is higher than usual, unless another incident explains it.
+        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotSegmentUnhealthy
-          expr: max by (cluster, namespace, job, bot, channel, segment, outcome) (bot_baseline_deviation{kpi="segment_outcome"}) >= 1
+          expr: last_over_time(max by (cluster, namespace, job, bot, channel, segment, outcome, worsened) (bot_incident_worsening_deviation{kpi="segment_outcome"} or bot_baseline_deviation{kpi="segment_outcome"})[6h:1m]) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -279,14 +299,20 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&var-segment={{ urlquery $labels.segment }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,segment=%q,outcome=%q,kpi="segment_outcome"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
             description: 'One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotSegmentUnhealthy{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match `^[\w.-]+$` $labels.segment }} --segment={{ $labels.segment }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,segment=%q,outcome=%q,kpi="segment_outcome"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome }}Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} engaged chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the {{ if eq $labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate is higher than usual{{ end }}.'
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,segment=%q,outcome=%q,kpi="segment_outcome"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome }}Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} engaged chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the {{ if eq $labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate is higher than usual{{ end }}.'
     - name: bot-feedback.alerts
       interval: 1m
       rules:
         # Fires if the negative feedback rate is higher than usual, unless LLM errors explain it.
-        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
+        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotNegativeFeedbackHigh
-          expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="negative_feedback"}) >= 1
+          expr: |-
+            last_over_time(
+              max by (cluster, namespace, job, bot, channel, worsened) (
+                bot_incident_worsening_deviation{kpi="negative_feedback"}
+                or bot_baseline_deviation{kpi="negative_feedback"}
+              )[6h:1m]
+            ) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -296,7 +322,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
             description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down).{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotNegativeFeedbackHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} feedback ratings were negative since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the negative feedback rate is higher than usual{{ end }}.'
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} feedback ratings were negative since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the negative feedback rate is higher than usual{{ end }}.'
         # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, and keeps firing until its recent value is below 34%.
         # The threshold does not apply to an incident that the exporter has found, or if very few chats raise the rate.
         - alert: BotNegativeFeedbackHigh
@@ -352,9 +378,9 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5 (threshold 3.5).'
         # Fires if the average CSAT rating is lower than usual, unless LLM errors explain it.
-        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
+        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotCSATDropped
-          expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="csat"}) >= 1
+          expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="csat"} or bot_baseline_deviation{kpi="csat"})[6h:1m]) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -364,7 +390,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
             description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotCSATDropped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} CSAT ratings averaged {{ printf `sum(bot_incident_observed{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} is usual{{ else }}the average CSAT rating is lower than usual{{ end }}.'
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} CSAT ratings averaged {{ printf `sum(bot_incident_observed{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} is usual{{ else }}the average CSAT rating is lower than usual{{ end }}.'
         # Fires if the survey response rate in the last 1d is below 50% of the rate in the 7d before.
         - alert: BotCSATResponseCollapsed
           expr: |-
@@ -384,6 +410,20 @@ spec:
             description: 'In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} answered {{ $value | printf "%.2g" | humanizePercentage }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotCSATResponseCollapsed{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATResponseCollapsed.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the survey response rate fell to {{ $value | printf "%.2g" | humanizePercentage }}, which is less than 50% of its earlier value.'
+        # Fires if hardly any CSAT ratings have arrived, unless another incident explains it.
+        - alert: BotEventsMissing
+          expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="ratings"})[6h:1m]) >= 1
+          for: 15m
+          keep_firing_for: 10m
+          labels:
+            baseline: learned
+            module: satisfaction
+            severity: warning
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&to=now
+            description: 'Events that usually follow the bot''s chats have stopped.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="ratings"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: hardly any CSAT ratings have arrived{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f" }} are usual{{ end }}.'
     - name: bot-traffic.alerts
       interval: 1m
       rules:
@@ -393,12 +433,13 @@ spec:
           expr: |-
             last_over_time(
               (
-                0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 480)
+                0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+                unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 480
                 or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="busy"})
                 unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 8m
                 and on (cluster, namespace, job) bot_exporter_ready == 1
                 and on (cluster, namespace, job) bot_exporter_ready offset 8m == 1
-              )[2h:1m]
+              )[6h:1m]
             ) > 500
           for: 1m
           keep_firing_for: 10m
@@ -416,12 +457,13 @@ spec:
           expr: |-
             last_over_time(
               (
-                0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 3000)
+                0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+                unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 3000
                 or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="sudden"})
                 unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 50m
                 and on (cluster, namespace, job) bot_exporter_ready == 1
                 and on (cluster, namespace, job) bot_exporter_ready offset 50m == 1
-              )[2h:1m]
+              )[6h:1m]
             ) > 50
           for: 1m
           keep_firing_for: 10m
@@ -439,12 +481,13 @@ spec:
           expr: |-
             last_over_time(
               (
-                0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 10800)
+                0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+                unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 10800
                 or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="any"})
                 unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 3h
                 and on (cluster, namespace, job) bot_exporter_ready == 1
                 and on (cluster, namespace, job) bot_exporter_ready offset 3h == 1
-              )[2h:1m]
+              )[6h:1m]
             ) > 15
           for: 1m
           keep_firing_for: 10m
@@ -466,7 +509,12 @@ spec:
                 unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) > 0
               )[5d:1d]
             ) >= 3
-            and last_over_time(min by (cluster, namespace, job, bot, channel) (bot_silence_seconds)[2h:1m]) >= 259200 < 604800
+            and last_over_time(
+              (
+                min by (cluster, namespace, job, bot, channel) (bot_silence_seconds)
+                or 0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+              )[6h:1m]
+            ) >= 259200 < 604800
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -478,13 +526,28 @@ spec:
             description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotTrafficStopped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 days or more, although it got messages on {{ $value }} of the same weekdays a week earlier.'
+        # Fires if the bot gets less than about 15% of its usual user messages.
+        - alert: BotTrafficStopped
+          expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="user_messages"})[6h:1m]) >= 1
+          for: 15m
+          keep_firing_for: 10m
+          labels:
+            baseline: learned
+            module: traffic
+            severity: warning
+            window: now
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="user_messages"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
+            description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotTrafficStopped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="user_messages"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: hardly any of the usual user messages have arrived{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC{{ end }}.'
     - name: bot-llm.alerts
       interval: 1m
       rules:
         # Fires if the LLM error rate is higher than usual.
-        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
+        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotModelErrorsHigh
-          expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_errors"}) >= 1
+          expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})[6h:1m]) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -494,7 +557,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
             description: 'A high percentage of the bot''s LLM calls fail.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `topk(1, sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h])) - (sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h] offset 1d)) or 0 * sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h]))) > 0)` $subject | query }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find the cause, run: bot-exporter why BotModelErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} LLM calls failed since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the LLM error rate is higher than usual{{ end }}.'
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} LLM calls failed since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the LLM error rate is higher than usual{{ end }}.'
         # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and keeps firing until its recent value is below 8.5%.
         # The threshold does not apply to an incident that the exporter has found, or if very few chats raise the rate.
         - alert: BotModelErrorsHigh
@@ -544,13 +607,27 @@ spec:
             description: 'The threshold for bot {{ $labels.bot }} on {{ $labels.channel }} is 2 times the usual cost, plus 5 {{ $labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week''s cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with printf `topk(1, sum by (model) (increase(bot_llm_cost_total{%[1]s}[1d])) - (sum by (model) (increase(bot_llm_cost_total{%[1]s}[1d] offset 1d)) or 0 * sum by (model) (increase(bot_llm_cost_total{%[1]s}[1d]))) > 0)` $subject | query }}{{ with . | first | label "model" }} Compared with yesterday, the cost increased most for the model "{{ . }}".{{ end }}{{ end }} To find the cause, run: bot-exporter why BotModelCostHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelCostHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: LLM calls cost {{ $value | printf "%.2f" }} {{ $labels.currency }} in the last day, more than 2 times the usual cost.'
+        # Fires if hardly any LLM calls have been reported, unless another incident explains it.
+        - alert: BotEventsMissing
+          expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_calls"})[6h:1m]) >= 1
+          for: 15m
+          keep_firing_for: 10m
+          labels:
+            baseline: learned
+            module: llm
+            severity: warning
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&to=now
+            description: 'Events that usually follow the bot''s chats have stopped.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_calls"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: hardly any LLM calls have been reported{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f" }} are usual{{ end }}.'
     - name: bot-tools.alerts
       interval: 1m
       rules:
         # Fires if the tool error rate is higher than usual.
-        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
+        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotToolErrorsHigh
-          expr: max by (cluster, namespace, job, bot, channel, tool) (bot_baseline_deviation{kpi="tool_errors"}) >= 1
+          expr: last_over_time(max by (cluster, namespace, job, bot, channel, tool, worsened) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})[6h:1m]) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -560,7 +637,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
             description: 'A high percentage of the calls to one tool fail.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotToolErrorsHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool }}Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} calls failed since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the tool error rate is higher than usual{{ end }}.'
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool }}Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} calls failed since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the tool error rate is higher than usual{{ end }}.'
         # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and keeps firing until its recent value is below 17%.
         # The threshold does not apply to an incident that the exporter has found, or if very few chats raise the rate.
         - alert: BotToolErrorsHigh
@@ -613,9 +690,15 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the guardrail block rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 2 times the rate of the previous week.'
         # Fires if the average score is higher or lower than usual, unless LLM errors explain it.
-        # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
+        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotEvaluationScoreDropped
-          expr: max by (cluster, namespace, job, bot, channel, evaluator) (bot_baseline_deviation{kpi="evaluation_score"}) >= 1
+          expr: |-
+            last_over_time(
+              max by (cluster, namespace, job, bot, channel, evaluator, worsened) (
+                bot_incident_worsening_deviation{kpi="evaluation_score"}
+                or bot_baseline_deviation{kpi="evaluation_score"}
+              )[6h:1m]
+            ) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -625,7 +708,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
             description: 'An evaluator (a person or program that scores the bot''s responses) gives clearly different scores than before. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses changed, or the evaluator now scores them differently.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotEvaluationScoreDropped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
-            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator }}Evaluator {{ $labels.evaluator }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} scores averaged {{ printf `sum(bot_incident_observed{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} is usual{{ else }}the average score is higher or lower than usual{{ end }}.'
+            summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator }}Evaluator {{ $labels.evaluator }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} scores averaged {{ printf `sum(bot_incident_observed{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} is usual{{ else }}the average score is higher or lower than usual{{ end }}.'
     - name: bot-stream.alerts
       interval: 1m
       rules:
@@ -662,13 +745,12 @@ spec:
         # Fires if the rejection rate in the last 30m is above 10%.
         - alert: BotEventsRejectedHigh
           expr: |-
-            (
-              sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
-              / (
-                sum by (cluster, namespace, job, kind) (increase(bot_events_total[30m]))
-                + sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
-              )
-              and sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])) >= 10
+            (sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])) >= 10)
+            / (
+              sum by (cluster, namespace, job, kind) (increase(bot_events_total[30m]))
+              + sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
+              or sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
+              > on (cluster, namespace, job) group_left () 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[30m]))
             ) > 0.1
           for: 5m
           labels:
@@ -1002,6 +1084,23 @@ spec:
     - name: bot-exporter.alerts.2
       interval: 1m
       rules:
+        # Fires if Prometheus has user messages, but not the gauges for alerts.
+        - alert: BotSeriesNearLimit
+          expr: |-
+            group by (cluster, namespace, job) (
+              last_over_time(bot_messages_total{sender="user"}[5m]) > 0
+              unless on (cluster, namespace, job, partition) (last_over_time(bot_silence_seconds[5m]) and on (cluster, namespace, job, partition) last_over_time(bot_baseline_deviation[5m]))
+            )
+          for: 15m
+          labels:
+            module: exporter
+            severity: warning
+            state: no_gauges
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
+            description: 'The exporter is older than the rules, or the scrape job drops series.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
+            summary: 'Job {{ $labels.job }}: Prometheus lacks the exporter''s gauges, so BotTrafficStopped and other alerts cannot fire.'
         # Fires if the oldest span that no receiver has processed was stored more than 2m ago.
         - alert: BotReceiverLagging
           expr: max by (cluster, namespace, job) (last_over_time(bot_exporter_receive_span_lag_seconds[5m])) > 120

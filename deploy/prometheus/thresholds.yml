@@ -150,7 +150,7 @@ rules:
       before: 7d # Length of the previous period, which the window is compared with.
       factor: 0.5 # Threshold, as a fraction of the previous period's rate.
       min_count: 100 # Minimum number of surveys shown in each of the two periods.
-    # The bot receives no user messages at a time when it usually receives some.
+    # The bot receives no or hardly any user messages at a time when it usually receives some.
     BotTrafficStopped:
       disabled: false # Set to true to turn the alert off.
       severity: critical # One of critical, warning or info.
@@ -223,6 +223,11 @@ rules:
       quantile: 0.9 # Quantile to check, such as 0.9 for the 90th percentile (p90).
       above: 15m # Threshold for the quantile, as a duration.
       min_count: 20 # Minimum number of observations in the window.
+    # Events that usually follow the bot's chats have stopped.
+    BotEventsMissing:
+      disabled: false # Set to true to turn the alert off.
+      severity: warning # One of critical, warning or info.
+      for: 15m # How long the condition must be true before the alert fires.
     # The monthly LLM budget is at risk. Either spending is on course to exceed the budget, or the forecast is unreliable because many LLM calls have no price or their cost is in another currency.
     BotBudgetRunningOut:
       disabled: false # Set to true to turn the alert off.
@@ -240,7 +245,7 @@ rules:
       for: 10m # How long the condition must be true before the alert fires.
       window: 10m # Time window to evaluate.
       above: 20 # Threshold for the count in the window.
-    # The exporter rejects a high percentage of the events of one type, because they are invalid.
+    # The exporter rejects a high percentage of the events of one type, because they are invalid. Malformed messages, dead letters and events of unknown type count as one type, if they are more than 0.1% of all events.
     BotEventsRejectedHigh:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.

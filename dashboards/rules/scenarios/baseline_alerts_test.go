@@ -27,13 +27,18 @@ func (s scenario) fixed(labels string, threshold, minCount float64, windows ...t
 // learned completes the scenario for a rule that reads the exporter's gauges, which have the given labels.
 // The exporter detects the incident when half of it has passed.
 func (s scenario) learned(labels string, usual, observed float64) scenario {
+	s.rule += " learned"
+	return s.withIncident(labels, usual, observed)
+}
+
+// withIncident is like learned, but for a rule that has another suffix.
+func (s scenario) withIncident(labels string, usual, observed float64) scenario {
 	const observations = 300
 	detected := func(d *metric.Def, value float64) input {
 		in := gauge(withLabels(d, labels), 0, value)
 		in.delay = s.lasts / 2
 		return in
 	}
-	s.rule += " learned"
 	s.inputs = s.inputs.with(inputs{
 		"deviation":    detected(collectors.BaselineDeviation, 2),
 		"start":        detected(collectors.IncidentStart, float64(now.Add(-s.lasts).Unix())),

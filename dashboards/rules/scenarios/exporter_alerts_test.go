@@ -24,6 +24,17 @@ var exporterScenarios = []scenario{
 		},
 	},
 	{
+		rule: "BotEventsRejectedHigh 30m", variant: "unknown type", lasts: 30 * minute, step: 5 * minute,
+		inputs: inputs{
+			"valid":    counter(`bot_events_total{kind="custom"}`, 20_000, 20_000),
+			"rejected": counter(`bot_events_rejected_total{reason="unknown_type"}`, 0, 60),
+		},
+		condition: func(h randomHistory) bool {
+			rejected := h.increase(30*minute, "rejected")
+			return rejected >= 10 && rejected > 0.001*h.increase(30*minute, "valid")
+		},
+	},
+	{
 		rule: "BotEventsLost", lasts: 45 * minute, step: 5 * minute,
 		inputs:    inputs{"lost": counter("bot_events_lost_total", 0, 200)},
 		condition: func(h randomHistory) bool { return h.increase(hour, "lost") > 100 },
@@ -107,6 +118,14 @@ var exporterScenarios = []scenario{
 	{
 		rule: "BotSeriesNearLimit histograms", lasts: 25 * minute,
 		inputs: inputs{"questions": counter("bot_questions_total", 60, 60), "classic": gauge("bot_response_seconds_count", 1, absent)},
+	},
+	{
+		rule: "BotSeriesNearLimit gauges", lasts: 25 * minute,
+		inputs: inputs{
+			"messages":  counter(userMessages, 60, 60),
+			"silence":   gauge("bot_silence_seconds", 0, absent),
+			"deviation": gauge("bot_baseline_deviation", 0, 0),
+		},
 	},
 
 	// Receivers

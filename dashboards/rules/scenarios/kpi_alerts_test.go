@@ -80,7 +80,7 @@ var kpiScenarios = append(worseThanUsual(), []scenario{
 			fewestAround := func(ago time.Duration) float64 {
 				return slices.Min(h.ago(ago-90*minute).increases(w, "accepted", 3*hour, w))
 			}
-			onDuty := h.increase(6*hour, "accepted") > 0 && fewestAround(day) >= 5 && fewestAround(week) != 0
+			onDuty := h.increase(6*hour, "accepted") > 0 && fewestAround(day) > 0 && fewestAround(week) != 0
 			return onDuty && h.value("longest wait") > 600 && h.increase(w, "requests") >= 5 && h.increase(w, "accepted") == 0
 		},
 	},
@@ -174,6 +174,24 @@ var kpiScenarios = append(worseThanUsual(), []scenario{
 	trafficStop(scenario{rule: "BotTrafficStopped 50m", lasts: 53 * minute, step: 10 * minute}, 100, stoppedFor(50*minute, "sudden", 50)),
 	trafficStop(scenario{rule: "BotTrafficStopped 3h", lasts: 185 * minute, step: 30 * minute}, 20, stoppedFor(3*hour, "any", 15)),
 	trafficStop(scenario{rule: "BotTrafficStopped 3d", lasts: 4 * day, step: 8 * hour}, 0.5, stoppedForDays),
+	scenario{
+		rule: "BotTrafficStopped now", lasts: 2 * hour, chart: below(brokenChannel, lastWeekLine),
+		inputs: inputs{"messages": counter(userMessages, 200, 10)},
+	}.withIncident(`kpi="user_messages"`, 1, 0.05),
+
+	// Missing events
+	scenario{
+		rule: "BotEventsMissing handover", lasts: 4 * hour, chart: below("accepted", ownStart),
+		inputs: inputs{"accepted": counter("bot_handover_wait_seconds_count", 8, 0)},
+	}.withIncident(`kpi="acceptances"`, 0.95, 0),
+	scenario{
+		rule: "BotEventsMissing satisfaction", lasts: 4 * hour, chart: below("ratings", ownStart),
+		inputs: inputs{"ratings": counter("bot_csat_score_count", 15, 0)},
+	}.withIncident(`kpi="ratings"`, 0.2, 0),
+	scenario{
+		rule: "BotEventsMissing llm", lasts: 3 * hour, chart: below("calls", ownStart),
+		inputs: inputs{"calls": counter(llmCalls, 100, 0)},
+	}.withIncident(`kpi="llm_calls"`, 1, 0),
 
 	// Models and tools
 	scenario{
@@ -350,7 +368,7 @@ func trafficStop(s scenario, hourly float64, condition func(randomHistory) bool)
 func stoppedFor(window time.Duration, onset string, usualAbove float64) func(randomHistory) bool {
 	return func(h randomHistory) bool {
 		// The latest sample at which the exporter was not behind decides.
-		for at := h; at.now >= h.ago(2*hour).now; at.now-- {
+		for at := h; at.now >= h.ago(6*hour).now; at.now-- {
 			if at.value("silence") < window.Seconds() {
 				return false
 			}

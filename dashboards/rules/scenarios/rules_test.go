@@ -35,9 +35,10 @@ var defaultRules = sync.OnceValue(func() *ruleSet {
 
 // tunedRules returns the rules of a user whose alerts do not compare with usual values.
 var tunedRules = sync.OnceValue(func() *ruleSet {
-	text := "rules:\n  alerts:\n    BotHandoverFell: {min_count: 25}\n" // this alert has no sensitivity
+	withoutSensitivity := []string{"BotHandoverFell", "BotTrafficStopped", "BotEventsMissing"}
+	text := "rules:\n  alerts:\n    BotHandoverFell: {min_count: 25}\n"
 	for _, a := range defaultRules().byName {
-		if a.Labels["baseline"] == "learned" && a.Key != "BotHandoverFell" {
+		if a.Labels["baseline"] == "learned" && !slices.Contains(withoutSensitivity, a.Key) {
 			text += "    " + a.Key + ": {sensitivity: off}\n"
 		}
 	}

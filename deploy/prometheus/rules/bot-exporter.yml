@@ -289,6 +289,23 @@ groups:
   - name: bot-exporter.alerts.2
     interval: 1m
     rules:
+      # Fires if Prometheus has user messages, but not the gauges for alerts.
+      - alert: BotSeriesNearLimit
+        expr: |-
+          group by (cluster, namespace, job) (
+            last_over_time(bot_messages_total{sender="user"}[5m]) > 0
+            unless on (cluster, namespace, job, partition) (last_over_time(bot_silence_seconds[5m]) and on (cluster, namespace, job, partition) last_over_time(bot_baseline_deviation[5m]))
+          )
+        for: 15m
+        labels:
+          module: exporter
+          severity: warning
+          state: no_gauges
+        annotations:
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
+          description: 'The exporter is older than the rules, or the scrape job drops series.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
+          summary: 'Job {{ $labels.job }}: Prometheus lacks the exporter''s gauges, so BotTrafficStopped and other alerts cannot fire.'
       # Fires if the oldest span that no receiver has processed was stored more than 2m ago.
       - alert: BotReceiverLagging
         expr: max by (cluster, namespace, job) (last_over_time(bot_exporter_receive_span_lag_seconds[5m])) > 120

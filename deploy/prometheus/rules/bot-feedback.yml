@@ -4,9 +4,15 @@ groups:
     interval: 1m
     rules:
       # Fires if the negative feedback rate is higher than usual, unless LLM errors explain it.
-      # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
+      # The gauges stay at 1 or more until a recovery, or for 3 weeks.
       - alert: BotNegativeFeedbackHigh
-        expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="negative_feedback"}) >= 1
+        expr: |-
+          last_over_time(
+            max by (cluster, namespace, job, bot, channel, worsened) (
+              bot_incident_worsening_deviation{kpi="negative_feedback"}
+              or bot_baseline_deviation{kpi="negative_feedback"}
+            )[6h:1m]
+          ) >= 1
         keep_firing_for: 10m
         labels:
           baseline: learned
@@ -16,7 +22,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
           description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down).{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotNegativeFeedbackHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-          summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} feedback ratings were negative since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the negative feedback rate is higher than usual{{ end }}.'
+          summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} feedback ratings were negative since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the negative feedback rate is higher than usual{{ end }}.'
       # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, and keeps firing until its recent value is below 34%.
       # The threshold does not apply to an incident that the exporter has found, or if very few chats raise the rate.
       - alert: BotNegativeFeedbackHigh

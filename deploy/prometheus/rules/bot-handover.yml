@@ -4,9 +4,15 @@ groups:
     interval: 1m
     rules:
       # Fires if the chat handover rate is higher than usual, unless LLM errors explain it.
-      # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
+      # The gauges stay at 1 or more until a recovery, or for 3 weeks.
       - alert: BotHandoverRateHigh
-        expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="up"}) >= 1
+        expr: |-
+          last_over_time(
+            max by (cluster, namespace, job, bot, channel, worsened) (
+              bot_incident_worsening_deviation{kpi="handover"}
+              or bot_baseline_deviation{kpi="handover",direction="up"}
+            )[6h:1m]
+          ) >= 1
         keep_firing_for: 10m
         labels:
           baseline: learned
@@ -16,7 +22,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
           description: 'Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverRateHigh{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-          summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} chats had a handover since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the chat handover rate is higher than usual{{ end }}.'
+          summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} chats had a handover since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}the chat handover rate is higher than usual{{ end }}.'
       # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%.
       # The threshold does not apply to an incident that the exporter has found, or to a bot that usually reaches 24% or is new and below 85%.
       - alert: BotHandoverRateHigh
@@ -42,7 +48,7 @@ groups:
       # Fires if handovers have almost stopped, unless LLM errors explain it.
       # The gauge reaches 1 when the rate is clearly below a tenth of its usual value, and stays there until handovers return.
       - alert: BotHandoverFell
-        expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"}) >= 1
+        expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})[6h:1m]) >= 1
         keep_firing_for: 10m
         labels:
           baseline: learned
@@ -75,7 +81,7 @@ groups:
           and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[30m])) >= 5
           unless on (cluster, namespace, job, bot, channel) increase(bot_handover_wait_seconds_count[30m]) > 0
           and on (cluster, namespace, job, bot, channel) increase(bot_handover_wait_seconds_count[6h]) > 0
-          and min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 1350m) >= 5
+          and min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 1350m) > 0
           unless min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 9990m) == 0
         for: 2m
         keep_firing_for: 10m
@@ -107,3 +113,17 @@ groups:
           description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverUnanswered{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverUnanswered.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the missed handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day (threshold 50%).'
+      # Fires if hardly any handovers have been accepted, unless another incident explains it.
+      - alert: BotEventsMissing
+        expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})[6h:1m]) >= 1
+        for: 15m
+        keep_firing_for: 10m
+        labels:
+          baseline: learned
+          module: handover
+          severity: warning
+        annotations:
+          dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&to=now
+          description: 'Events that usually follow the bot''s chats have stopped.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md
+          summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="acceptances"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: hardly any handovers have been accepted{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f" }} are usual{{ end }}.'

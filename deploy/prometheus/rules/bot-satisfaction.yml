@@ -32,9 +32,9 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5 (threshold 3.5).'
       # Fires if the average CSAT rating is lower than usual, unless LLM errors explain it.
-      # If chance and a bad day cannot explain that, the gauge is 1 or more until a recovery, or for 3 weeks.
+      # The gauges stay at 1 or more until a recovery, or for 3 weeks.
       - alert: BotCSATDropped
-        expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="csat"}) >= 1
+        expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="csat"} or bot_baseline_deviation{kpi="csat"})[6h:1m]) >= 1
         keep_firing_for: 10m
         labels:
           baseline: learned
@@ -44,7 +44,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
           description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotCSATDropped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-          summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} CSAT ratings averaged {{ printf `sum(bot_incident_observed{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} is usual{{ else }}the average CSAT rating is lower than usual{{ end }}.'
+          summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} CSAT ratings averaged {{ printf `sum(bot_incident_observed{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} is usual{{ else }}the average CSAT rating is lower than usual{{ end }}.'
       # Fires if the survey response rate in the last 1d is below 50% of the rate in the 7d before.
       - alert: BotCSATResponseCollapsed
         expr: |-
@@ -64,3 +64,17 @@ groups:
           description: 'In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} answered {{ $value | printf "%.2g" | humanizePercentage }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotCSATResponseCollapsed{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATResponseCollapsed.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the survey response rate fell to {{ $value | printf "%.2g" | humanizePercentage }}, which is less than 50% of its earlier value.'
+      # Fires if hardly any CSAT ratings have arrived, unless another incident explains it.
+      - alert: BotEventsMissing
+        expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="ratings"})[6h:1m]) >= 1
+        for: 15m
+        keep_firing_for: 10m
+        labels:
+          baseline: learned
+          module: satisfaction
+          severity: warning
+        annotations:
+          dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&to=now
+          description: 'Events that usually follow the bot''s chats have stopped.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md
+          summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="ratings"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: hardly any CSAT ratings have arrived{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f" }} are usual{{ end }}.'

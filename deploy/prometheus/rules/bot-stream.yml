@@ -36,13 +36,12 @@ groups:
       # Fires if the rejection rate in the last 30m is above 10%.
       - alert: BotEventsRejectedHigh
         expr: |-
-          (
-            sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
-            / (
-              sum by (cluster, namespace, job, kind) (increase(bot_events_total[30m]))
-              + sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
-            )
-            and sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])) >= 10
+          (sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])) >= 10)
+          / (
+            sum by (cluster, namespace, job, kind) (increase(bot_events_total[30m]))
+            + sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
+            or sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
+            > on (cluster, namespace, job) group_left () 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[30m]))
           ) > 0.1
         for: 5m
         labels:

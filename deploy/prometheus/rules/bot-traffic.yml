@@ -9,12 +9,13 @@ groups:
         expr: |-
           last_over_time(
             (
-              0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 480)
+              0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+              unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 480
               or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="busy"})
               unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 8m
               and on (cluster, namespace, job) bot_exporter_ready == 1
               and on (cluster, namespace, job) bot_exporter_ready offset 8m == 1
-            )[2h:1m]
+            )[6h:1m]
           ) > 500
         for: 1m
         keep_firing_for: 10m
@@ -32,12 +33,13 @@ groups:
         expr: |-
           last_over_time(
             (
-              0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 3000)
+              0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+              unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 3000
               or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="sudden"})
               unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 50m
               and on (cluster, namespace, job) bot_exporter_ready == 1
               and on (cluster, namespace, job) bot_exporter_ready offset 50m == 1
-            )[2h:1m]
+            )[6h:1m]
           ) > 50
         for: 1m
         keep_firing_for: 10m
@@ -55,12 +57,13 @@ groups:
         expr: |-
           last_over_time(
             (
-              0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 10800)
+              0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+              unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 10800
               or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="any"})
               unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 3h
               and on (cluster, namespace, job) bot_exporter_ready == 1
               and on (cluster, namespace, job) bot_exporter_ready offset 3h == 1
-            )[2h:1m]
+            )[6h:1m]
           ) > 15
         for: 1m
         keep_firing_for: 10m
@@ -82,7 +85,12 @@ groups:
               unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) > 0
             )[5d:1d]
           ) >= 3
-          and last_over_time(min by (cluster, namespace, job, bot, channel) (bot_silence_seconds)[2h:1m]) >= 259200 < 604800
+          and last_over_time(
+            (
+              min by (cluster, namespace, job, bot, channel) (bot_silence_seconds)
+              or 0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+            )[6h:1m]
+          ) >= 259200 < 604800
         for: 1m
         keep_firing_for: 10m
         labels:
@@ -94,3 +102,18 @@ groups:
           description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotTrafficStopped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 days or more, although it got messages on {{ $value }} of the same weekdays a week earlier.'
+      # Fires if the bot gets less than about 15% of its usual user messages.
+      - alert: BotTrafficStopped
+        expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="user_messages"})[6h:1m]) >= 1
+        for: 15m
+        keep_firing_for: 10m
+        labels:
+          baseline: learned
+          module: traffic
+          severity: warning
+          window: now
+        annotations:
+          dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ with printf `min(bot_incident_start_timestamp_seconds{namespace=%q,job=%q,bot=%q,channel=%q,kpi="user_messages"} > 0)` $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp((time() - %[1]s) / 60, 15, 1440))` | query }}{{ first . | label "from" }}000&var-smoothing={{ first . | value | printf "%.0f" }}m{{ else }}now-1d{{ end }}&to=now
+          description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotTrafficStopped{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
+          summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="user_messages"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: hardly any of the usual user messages have arrived{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC{{ end }}.'

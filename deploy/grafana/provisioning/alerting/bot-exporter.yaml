@@ -19,7 +19,9 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="up"}) >= 1
+              expr: |-
+                last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="handover"}
+                or bot_baseline_deviation{kpi="handover",direction="up"})[6h:1m]) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -66,7 +68,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
           description: 'Users ask for a human agent in a high percentage of chats.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate is higher than usual.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the chat handover rate is higher than usual.'
         labels:
           baseline: learned
           module: handover
@@ -156,7 +158,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"}) >= 1
+              expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})[6h:1m]) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -294,7 +296,7 @@ groups:
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[30m])) >= 5
                 unless on (cluster, namespace, job, bot, channel) increase(bot_handover_wait_seconds_count[30m]) > 0
                 and on (cluster, namespace, job, bot, channel) increase(bot_handover_wait_seconds_count[6h]) > 0
-                and min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 1350m) >= 5
+                and min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 1350m) > 0
                 unless min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 9990m) == 0
               instant: true
               intervalMs: 60000
@@ -418,6 +420,72 @@ groups:
           module: handover
           severity: warning
           window: 1d
+        isPaused: false
+      - uid: bot-events-missing-handover
+        title: BotEventsMissing handover
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})[6h:1m]) >= 1
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 15m
+        keepFiringFor: 10m
+        missing_series_evals_to_resolve: 10
+        annotations:
+          __dashboardUid__: bot-handover
+          __panelId__: "42"
+          dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
+          description: 'Events that usually follow the bot''s chats have stopped.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: hardly any handovers have been accepted.'
+        labels:
+          baseline: learned
+          module: handover
+          severity: warning
         isPaused: false
   - orgId: 1
     name: bot-chats
@@ -720,7 +788,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="fallback"}) >= 1
+              expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="fallback"} or bot_baseline_deviation{kpi="fallback"})[6h:1m]) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -767,7 +835,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
           description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate is higher than usual.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the fallback rate is higher than usual.'
         labels:
           baseline: learned
           module: chats
@@ -858,7 +926,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="abandonment"}) >= 1
+              expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="abandonment"} or bot_baseline_deviation{kpi="abandonment"})[6h:1m]) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -905,7 +973,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
           description: 'A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate is higher than usual.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the abandonment rate is higher than usual.'
         labels:
           baseline: learned
           module: chats
@@ -1001,7 +1069,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: max by (cluster, namespace, job, bot, channel, segment, outcome) (bot_baseline_deviation{kpi="segment_outcome"}) >= 1
+              expr: last_over_time(max by (cluster, namespace, job, bot, channel, segment, outcome, worsened) (bot_incident_worsening_deviation{kpi="segment_outcome"} or bot_baseline_deviation{kpi="segment_outcome"})[6h:1m]) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1048,7 +1116,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}&var-segment={{ urlquery .Labels.segment }}
           description: 'One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the {{ if eq .Labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate is higher than usual.'
+          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the {{ if eq .Labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate is higher than usual.'
         labels:
           baseline: learned
           module: segments
@@ -1072,7 +1140,9 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="negative_feedback"}) >= 1
+              expr: |-
+                last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="negative_feedback"}
+                or bot_baseline_deviation{kpi="negative_feedback"})[6h:1m]) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1119,7 +1189,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
           description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down).{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate is higher than usual.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the negative feedback rate is higher than usual.'
         labels:
           baseline: learned
           module: feedback
@@ -1287,7 +1357,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="csat"}) >= 1
+              expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="csat"} or bot_baseline_deviation{kpi="csat"})[6h:1m]) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1334,7 +1404,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
           description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating is lower than usual.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the average CSAT rating is lower than usual.'
         labels:
           baseline: learned
           module: satisfaction
@@ -1411,6 +1481,72 @@ groups:
           module: satisfaction
           severity: warning
         isPaused: false
+      - uid: bot-events-missing-satisfaction
+        title: BotEventsMissing satisfaction
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="ratings"})[6h:1m]) >= 1
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 15m
+        keepFiringFor: 10m
+        missing_series_evals_to_resolve: 10
+        annotations:
+          __dashboardUid__: bot-satisfaction
+          __panelId__: "22"
+          dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
+          description: 'Events that usually follow the bot''s chats have stopped.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: hardly any CSAT ratings have arrived.'
+        labels:
+          baseline: learned
+          module: satisfaction
+          severity: warning
+        isPaused: false
   - orgId: 1
     name: bot-traffic
     folder: Virtual assistant
@@ -1430,11 +1566,12 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                last_over_time((0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 480)
+                last_over_time((0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+                unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 480
                 or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="busy"})
                 unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 8m
                 and on (cluster, namespace, job) bot_exporter_ready == 1
-                and on (cluster, namespace, job) bot_exporter_ready offset 8m == 1)[2h:1m]) > 500
+                and on (cluster, namespace, job) bot_exporter_ready offset 8m == 1)[6h:1m]) > 500
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1501,11 +1638,12 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                last_over_time((0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 3000)
+                last_over_time((0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+                unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 3000
                 or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="sudden"})
                 unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 50m
                 and on (cluster, namespace, job) bot_exporter_ready == 1
-                and on (cluster, namespace, job) bot_exporter_ready offset 50m == 1)[2h:1m]) > 50
+                and on (cluster, namespace, job) bot_exporter_ready offset 50m == 1)[6h:1m]) > 50
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1572,11 +1710,12 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                last_over_time((0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 10800)
+                last_over_time((0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+                unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 10800
                 or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="any"})
                 unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 3h
                 and on (cluster, namespace, job) bot_exporter_ready == 1
-                and on (cluster, namespace, job) bot_exporter_ready offset 3h == 1)[2h:1m]) > 15
+                and on (cluster, namespace, job) bot_exporter_ready offset 3h == 1)[6h:1m]) > 15
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1645,7 +1784,8 @@ groups:
               expr: |-
                 count_over_time((sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d] offset 7d)) > 4
                 unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) > 0)[5d:1d]) >= 3
-                and last_over_time(min by (cluster, namespace, job, bot, channel) (bot_silence_seconds)[2h:1m]) >= 259200 < 604800
+                and last_over_time((min by (cluster, namespace, job, bot, channel) (bot_silence_seconds)
+                or 0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"}))[6h:1m]) >= 259200 < 604800
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1698,6 +1838,73 @@ groups:
           severity: warning
           window: 3d
         isPaused: false
+      - uid: bot-traffic-stopped-now
+        title: BotTrafficStopped now
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="user_messages"})[6h:1m]) >= 1
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 15m
+        keepFiringFor: 10m
+        missing_series_evals_to_resolve: 10
+        annotations:
+          __dashboardUid__: bot-traffic
+          __panelId__: "14"
+          dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
+          description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: hardly any of the usual user messages have arrived.'
+        labels:
+          baseline: learned
+          module: traffic
+          severity: warning
+          window: now
+        isPaused: false
   - orgId: 1
     name: bot-llm
     folder: Virtual assistant
@@ -1716,7 +1923,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_errors"}) >= 1
+              expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})[6h:1m]) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1763,7 +1970,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
           description: 'A high percentage of the bot''s LLM calls fail.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate is higher than usual.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the LLM error rate is higher than usual.'
         labels:
           baseline: learned
           module: llm
@@ -1915,6 +2122,72 @@ groups:
           module: llm
           severity: warning
         isPaused: false
+      - uid: bot-events-missing-llm
+        title: BotEventsMissing llm
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_calls"})[6h:1m]) >= 1
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 15m
+        keepFiringFor: 10m
+        missing_series_evals_to_resolve: 10
+        annotations:
+          __dashboardUid__: bot-llm
+          __panelId__: "43"
+          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
+          description: 'Events that usually follow the bot''s chats have stopped.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: hardly any LLM calls have been reported.'
+        labels:
+          baseline: learned
+          module: llm
+          severity: warning
+        isPaused: false
   - orgId: 1
     name: bot-tools
     folder: Virtual assistant
@@ -1933,7 +2206,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: max by (cluster, namespace, job, bot, channel, tool) (bot_baseline_deviation{kpi="tool_errors"}) >= 1
+              expr: last_over_time(max by (cluster, namespace, job, bot, channel, tool, worsened) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})[6h:1m]) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1980,7 +2253,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
           description: 'A high percentage of the calls to one tool fail.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-          summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate is higher than usual.'
+          summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the tool error rate is higher than usual.'
         labels:
           baseline: learned
           module: llm
@@ -2149,7 +2422,9 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: max by (cluster, namespace, job, bot, channel, evaluator) (bot_baseline_deviation{kpi="evaluation_score"}) >= 1
+              expr: |-
+                last_over_time(max by (cluster, namespace, job, bot, channel, evaluator, worsened) (bot_incident_worsening_deviation{kpi="evaluation_score"}
+                or bot_baseline_deviation{kpi="evaluation_score"})[6h:1m]) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2196,7 +2471,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
           description: 'An evaluator (a person or program that scores the bot''s responses) gives clearly different scores than before. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses changed, or the evaluator now scores them differently.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
-          summary: 'Evaluator {{ .Labels.evaluator }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average score is higher or lower than usual.'
+          summary: 'Evaluator {{ .Labels.evaluator }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the average score is higher or lower than usual.'
         labels:
           baseline: learned
           module: quality
@@ -2355,10 +2630,11 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
+                (sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])) >= 10)
                 / (sum by (cluster, namespace, job, kind) (increase(bot_events_total[30m]))
-                + sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])))
-                and sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])) >= 10) > 0.1
+                + sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
+                or sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
+                > on (cluster, namespace, job) group_left () 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[30m]))) > 0.1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3917,6 +4193,73 @@ groups:
           module: exporter
           severity: warning
           state: no_classic_histograms
+        isPaused: false
+      - uid: bot-series-near-limit-gauges
+        title: BotSeriesNearLimit gauges
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                group by (cluster, namespace, job) (last_over_time(bot_messages_total{sender="user"}[5m]) > 0
+                unless on (cluster, namespace, job, partition) (last_over_time(bot_silence_seconds[5m]) and on (cluster, namespace, job, partition) last_over_time(bot_baseline_deviation[5m])))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 15m
+        missing_series_evals_to_resolve: 1
+        annotations:
+          __dashboardUid__: bot-exporter
+          __panelId__: "57"
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
+          description: 'The exporter is older than the rules, or the scrape job drops series.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
+          summary: 'Job {{ .Labels.job }}: Prometheus lacks the exporter''s gauges, so BotTrafficStopped and other alerts cannot fire.'
+        labels:
+          module: exporter
+          severity: warning
+          state: no_gauges
         isPaused: false
       - uid: bot-receiver-lagging
         title: BotReceiverLagging
