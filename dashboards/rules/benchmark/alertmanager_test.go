@@ -31,6 +31,7 @@ type notification struct {
 	minute int
 	reason reason
 	alert  promtest.Alert // an alert to which the reason applies
+	firing alertList      // all firing alerts in the notification
 }
 
 // notify returns the notifications that Alertmanager sends in a period with the shipped configuration.
@@ -196,13 +197,13 @@ func (am *alertmanager) flush(g *alertGroup, minute int) {
 	var n notification
 	switch {
 	case len(added) > 0:
-		n = notification{minute, fired, added[0]}
+		n = notification{minute, fired, added[0], active}
 	case len(ended) > 0 && len(active) > 0:
-		n = notification{minute, partlyResolved, ended[0]}
+		n = notification{minute, partlyResolved, ended[0], active}
 	case len(ended) > 0:
-		n = notification{minute, resolved, ended[0]}
+		n = notification{minute, resolved, ended[0], active}
 	case len(active) > 0 && minute-g.lastSent >= wholeMinutes(g.route.RepeatInterval):
-		n = notification{minute, repeated, active[0]}
+		n = notification{minute, repeated, active[0], active}
 	default:
 		return
 	}

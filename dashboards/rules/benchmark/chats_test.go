@@ -26,6 +26,8 @@ type world struct {
 	// Only an [eventSimulator] reads these fields.
 	brokenChats   float64 // share of the chats whose tool calls all fail
 	retryInterval int     // if set, a single chat repeats its failed tool calls after this many minutes
+
+	setup // only a [fullSimulator] reads these fields, and retryInterval
 }
 
 // A change makes a world differ from the ordinary world.

@@ -2,15 +2,10 @@ package benchmark
 
 import (
 	"math/rand/v2"
-	"slices"
 	"strconv"
-
-	"github.com/prometheus/prometheus/model/labels"
-	"github.com/prometheus/prometheus/promql"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
@@ -26,7 +21,7 @@ type eventSimulator struct {
 func (m monitoring) scrapeEvents(random *rand.Rand, chatsPerDay float64, minutes int, changes []change) promtest.History {
 	s := eventSimulator{chatSimulator: chatSimulator{random: random, odds: 1}, set: collectors.New(collectors.Defaults())}
 	s.set.StartBaselines()
-	scraper := setScraper{rules: m.rules, history: m.readiness(minutes), places: map[*metric.Def][]int{}}
+	scraper := m.newSetScraper(minutes)
 	for minute := range minutes {
 		if minute%m.scrapeInterval == 0 {
 			scraper.scrape(s.set, minute)
@@ -77,49 +72,4 @@ func (s *eventSimulator) send(chat string, e event.Event) {
 	e.ID = strconv.Itoa(s.events)
 	e.Bot, e.Channel, e.Chat = "shop", "web", chat
 	s.set.Apply(timeOf(s.minute).UnixNano()+1, &e, nil)
-}
-
-// A setScraper collects the samples of a set whose series are never removed.
-type setScraper struct {
-	rules   *promtest.Rules
-	history promtest.History
-	places  map[*metric.Def][]int // the index in history of each series, or -1 if no rule reads it
-}
-
-func (s *setScraper) scrape(set *collectors.Set, minute int) {
-	now := timeOf(minute)
-	set.AnticipateIncidents(now.UnixNano())
-	for _, f := range set.Families() {
-		scalars, ok := f.(metric.Scalars)
-		if !ok {
-			continue
-		}
-		for len(s.places[f.Def()]) < f.Len() {
-			s.addSeries(f)
-		}
-		places := s.places[f.Def()]
-		if len(places) == 0 || slices.Max(places) < 0 {
-			continue
-		}
-		for i, value := range scalars.Read(nil, now.UnixNano()) {
-			if place := places[i]; place >= 0 {
-				s.history[place].Floats = append(s.history[place].Floats, promql.FPoint{T: now.UnixMilli(), F: value})
-			}
-		}
-	}
-}
-
-// addSeries adds the first series of a family that the scraper has not seen.
-func (s *setScraper) addSeries(f metric.Family) {
-	d := f.Def()
-	id := labels.NewBuilder(labels.FromStrings("__name__", d.Name, "job", "bot-exporter"))
-	for i, value := range f.Labels(nil, len(s.places[d])) {
-		id.Set(d.Labels[i].Name, value)
-	}
-	place := -1
-	if s.rules.Reads(id.Labels()) {
-		place = len(s.history)
-		s.history = append(s.history, promql.Series{Metric: id.Labels()})
-	}
-	s.places[d] = append(s.places[d], place)
 }

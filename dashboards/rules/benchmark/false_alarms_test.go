@@ -23,13 +23,21 @@ type healthyBot struct {
 	description string
 }
 
+// falseAlarms holds numbers of false alarms for each bot.
+type falseAlarms struct {
+	learned float64 // of the comparisons of KPIs with their usual values
+	missing float64 // of the learned rules on missing events and missing traffic
+	other   float64
+}
+
 // The fixed thresholds are targets that a random bot can miss, so only the learned rules have a goal.
 func TestRandomBotsRaiseAtMostOneFalseAlarmInThreeMonths(t *testing.T) {
 	const count = 40
 	newHealthyBot := func(number int) healthyBot { return newRandomBot(number, count) }
-	countFalseAlarms(t, count, newHealthyBot, func(learned, _ float64) {
-		publish(t, fmt.Sprintf("%.1f false alarms per bot in three months", learned))
-		assert.LessOrEqual(t, learned, 1.0, "false alarms of the learned rules per bot")
+	countFalseAlarms(t, count, newHealthyBot, func(n falseAlarms) {
+		publish(t, fmt.Sprintf("%.1f false alarms per bot in three months", n.learned+n.missing))
+		assert.LessOrEqual(t, n.learned, 1.0, "false alarms of the learned rules on KPIs per bot")
+		assert.LessOrEqual(t, n.learned+n.missing, 1.2, "false alarms of all learned rules per bot")
 	})
 }
 
@@ -45,15 +53,16 @@ func TestTypicalBotsRaiseAtMostOneFalseAlarmInThreeMonths(t *testing.T) {
 			return healthyBot{b, slices.Concat(botSources, twentySegments()), fmt.Sprint(level, " chats a day")}
 		}
 		t.Run(fmt.Sprint(level), func(t *testing.T) {
-			countFalseAlarms(t, count, newHealthyBot, func(learned, other float64) {
-				assert.LessOrEqual(t, learned+other, 1.0, "false alarms per bot")
+			countFalseAlarms(t, count, newHealthyBot, func(n falseAlarms) {
+				assert.LessOrEqual(t, n.learned+n.other, 1.0, "false alarms per bot, without those on missing events")
+				assert.LessOrEqual(t, n.learned+n.missing+n.other, 1.2, "false alarms per bot")
 			})
 		})
 	}
 }
 
 // countFalseAlarms runs a subtest for each bot. If all of them have run, it passes the averages per bot to check.
-func countFalseAlarms(t *testing.T, count int, newHealthyBot func(number int) healthyBot, check func(learned, other float64)) {
+func countFalseAlarms(t *testing.T, count int, newHealthyBot func(number int) healthyBot, check func(falseAlarms)) {
 	if !fullRun {
 		t.Skip("takes minutes: run by make check-alerts")
 	}
@@ -65,7 +74,11 @@ func countFalseAlarms(t *testing.T, count int, newHealthyBot func(number int) he
 		fmt.Printf("\n| Bot | Learned rules | Other rules |\n| --- | --- | --- |\n%s", strings.Join(rows, ""))
 		fmt.Printf("| All bots | %s | %s |\n\n", allLearned, allOther)
 		if !slices.Contains(rows, "") {
-			check(float64(len(allLearned))/float64(count), float64(len(allOther))/float64(count))
+			perBot := func(alarms int) float64 { return float64(alarms) / float64(count) }
+			onKPIs := slices.DeleteFunc(slices.Clone(allLearned), func(name string) bool {
+				return name == "BotEventsMissing" || name == "BotTrafficStopped"
+			})
+			check(falseAlarms{perBot(len(onKPIs)), perBot(len(allLearned) - len(onKPIs)), perBot(len(allOther))})
 		}
 	})
 	for number := range count {

@@ -7,7 +7,7 @@ const (
 	mainAlerts     = "HandoverRate|HandoverFell|" + csatAlerts
 	calendarAlerts = mainAlerts + "|Traffic"
 	downtimeAlerts = calendarAlerts + "|Silent|ExporterDown"
-	kpiAlerts      = "Handover|CSAT|Fallback|Abandoned|Feedback|Model|Segment|Silent|Slow|Traffic"
+	kpiAlerts      = "Handover|CSAT|Fallback|Abandoned|Feedback|Model|Segment|Silent|Slow|Traffic|Missing"
 )
 
 // Settings of alerts.

@@ -1,0 +1,200 @@
+package benchmark
+
+import (
+	"cmp"
+	"fmt"
+	"hash/crc32"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
+)
+
+// Every failure starts at 09:00 on a Tuesday, and lasts for two days.
+var outage = lasting(15*day+9*hour, 2*day)
+
+// A failure is something that breaks completely.
+type failure struct {
+	name   string
+	alerts string // pattern for the alerts that describe it
+	within int
+	fault  change
+	// milder is an earlier problem of the same KPI, for the circumstances that need one.
+	milder change
+}
+
+var (
+	csat18 = scores{0.62, 0.15, 0.10, 0.07, 0.06}
+
+	noFailure = failure{name: "Healthy", alerts: ".", fault: unchanged, milder: unchanged}
+
+	totalFailures = []failure{
+		{"LLM", "ModelErrors", 4 * hour, llmErrorRate(1), llmErrorRate(0.08)},
+		{"Tool", "ToolErrors", 4 * hour, toolErrorRate(1), toolErrorRate(0.14)},
+		{"Renamed tool", "ToolErrors", 8 * hour, func(w *world) { w.tool, w.toolErrors = "search_v2", 1 }, toolErrorRate(0.14)},
+		{"Handovers", "HandoverRate", 4 * hour, handoverRate(0.65), handoverRate(0.24)},
+		{"Fallbacks", "Fallback", 4 * hour, fallbackRate(0.6), fallbackRate(0.15)},
+		{"CSAT", "CSATDropped", 8 * hour, rated(csat18), rated(csat36)},
+		{"Help desk", "EventsMissing|HandoverWait|Unanswered", 4 * hour, acceptedShare(0), acceptedShare(0.6)},
+		{"Survey", "EventsMissing|CSATResponse", day, responseRate(0), responseRate(0.12)},
+		{"Traffic", "Traffic", 4 * hour, trafficTimes(0.05), trafficTimes(0.6)},
+		{"LLM events", "EventsMissing", 4 * hour, func(w *world) { w.llmCalls = 0 }, llmErrorRate(0.08)},
+		{"Segment", "Segment|HandoverRate", 12 * hour, segmentAt("paid", 0.95), handoverRate(0.2)},
+		{"New segment", "Segment|HandoverRate", day, segmentAt("trial", 0.95), handoverRate(0.2)},
+	}
+)
+
+// A circumstance is a situation in which an exemption of the detector or of the rules applies. Each exemption needs one.
+type circumstance struct {
+	name        string
+	chatsPerDay float64 // the default is 1,000; fewer chats double the time limits
+	changes     []change
+	milder      period // the time of the failure's milder problem
+}
+
+var circumstances = []circumstance{
+	{name: "Steady"},
+	{name: "Small", chatsPerDay: 300},
+	{name: "Variable", changes: with(func(w *world) { w.swing = 0.5 })},
+	{name: "Side channel", changes: with(func(w *world) { w.sideChats, w.sideErrors = 30, oneIf(w.minute > outage.from-3*day) })},
+	{name: "Open incident", milder: period{outage.from - 5*day, outage.from}},
+	{name: "Young", changes: with(pilot(outage.from-4*day, 0))},
+	{name: "Office hours", changes: with(officeDesk)},
+	{name: "Open LLM incident", changes: with(during(from(outage.from-5*day), llmErrorRate(0.25)))},
+	{name: "Recent incident", milder: lasting(outage.from-2*day, 36*hour)},
+	{name: "Same time last week", milder: lasting(outage.from-week, 8*hour)},
+	{name: "Five chat IDs", changes: with(func(w *world) { w.workers = 5 })},
+	{name: "One chat ID", changes: with(func(w *world) { w.workers = 1 })},
+	{name: "Retries", changes: with(func(w *world) { w.toolShare, w.attempts = 0.05, 10 })},
+	{name: "Stuck chat", changes: with(during(from(outage.from-day), func(w *world) { w.retryInterval = 1 }))},
+	{name: "Crawlers", changes: with(func(w *world) { w.emptyChats = 20 })},
+	{name: "Crawler wave", changes: with(during(outage, func(w *world) { w.emptyChats = 8 }))},
+	{name: "Campaign", changes: with(during(outage, trafficTimes(3)))},
+	{name: "After a pilot", changes: with(pilot(outage.from-8*day, 0.015))},
+	{name: "Late signals", changes: with(during(period{0, outage.from - 8*day}, func(w *world) { w.omitsSignal = true }))},
+	{name: "Agent", changes: with(func(w *world) { w.llmShare, w.llmCalls = 0.3, 6 })},
+	{name: "Often handed over", changes: with(handoverRate(0.35))},
+}
+
+// quickCells are the cells that "make test" runs.
+var quickCells = []string{"Open incident/LLM", "Side channel/Handovers", "Steady/Survey", "Steady/Traffic", "Office hours/Healthy"}
+
+// missedCells lists the cells that miss their goals. The manual must name their kinds.
+var missedCells = []string{
+	"Small/New segment", // it has 30 chats a day
+	"Campaign/Traffic",  // 5% of three times the usual traffic remains
+	"Variable/Healthy",  // its worst ordinary days look like outages
+}
+
+func unchanged(*world)                   {}
+func llmErrorRate(rate float64) change   { return func(w *world) { w.llmErrors = rate } }
+func acceptedShare(share float64) change { return func(w *world) { w.accepted *= share } }
+
+func segmentAt(name string, handovers float64) change {
+	return func(w *world) { w.segment, w.segmentHandovers = name, handovers }
+}
+
+// A cell is the result of one failure in one circumstance.
+type cell struct {
+	text string
+	met  bool
+}
+
+func TestTotalFailuresAlertInEveryCircumstance(t *testing.T) {
+	m := monitoring{rules: loadRules(t, strings.Join(namesOfAlertsOnBots(t), "|"), ""), scrapeInterval: 4, evaluationInterval: 4}
+	var mu sync.Mutex
+	cells := map[string]cell{}
+	t.Cleanup(func() { checkFailureTable(t, cells) })
+	for _, c := range circumstances {
+		for _, f := range append(slices.Clone(totalFailures), noFailure) {
+			name := c.name + "/" + f.name
+			if !fullRun && !slices.Contains(quickCells, name) {
+				continue
+			}
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				result := c.check(t, m, f)
+				checkGoal(t, result.met, slices.Contains(missedCells, name), result.text)
+				mu.Lock()
+				defer mu.Unlock()
+				cells[name] = result
+			})
+		}
+	}
+}
+
+// check simulates a bot from its events to its notifications. The team must hear of the failure in time, and again on its second day.
+func (c circumstance) check(t *testing.T, m monitoring, f failure) cell {
+	changes := append(slices.Clone(c.changes), during(c.milder, f.milder), during(outage, f.fault))
+	random := newRandom(2, uint64(crc32.ChecksumIEEE([]byte(c.name+f.name))))
+	watched := period{outage.from - 4*hour, outage.until}
+	scraped := period{outage.from - 9*day, outage.until}
+	history := m.scrapeFullBot(random, cmp.Or(c.chatsPerDay, 1000), scraped, changes)
+	alerts := m.evaluate(t, history, watched).Alerts()
+
+	pattern := regexp.MustCompile(f.alerts)
+	describes := func(a promtest.Alert) bool {
+		isWarning := a.Labels.Get("severity") != "info"
+		return isWarning && pattern.MatchString(a.Name) && a.Labels.Get("channel") == "web" && minuteOf(a.From) >= outage.from
+	}
+	sent := slices.DeleteFunc(notify(t, alerts, watched), func(n notification) bool {
+		n.log(t, "web")
+		return !slices.ContainsFunc(n.firing, describes)
+	})
+	switch {
+	case f.name == noFailure.name:
+		return cell{timeline(sent), len(sent) == 0}
+	case len(sent) == 0:
+		return cell{"never", false}
+	}
+
+	delay := sent[0].minute - outage.from
+	limit := f.within
+	if c.chatsPerDay > 0 {
+		limit *= 2
+	}
+	nextAfternoon := timeOf(outage.from + day + 6*hour)
+	stillFires := slices.ContainsFunc(alerts, func(a promtest.Alert) bool {
+		return describes(a) && a.From.Before(nextAfternoon) && a.Until.After(nextAfternoon)
+	})
+	text := fmt.Sprintf("%.1f", float64(delay)/hour)
+	if !stillFires || sent[len(sent)-1].minute < outage.from+day {
+		return cell{text + ", ends", false}
+	}
+	return cell{text, delay <= limit}
+}
+
+// checkFailureTable prints the hours until each notification, and checks the goal, if all cells have run.
+func checkFailureTable(t *testing.T, cells map[string]cell) {
+	columns := append(slices.Clone(totalFailures), noFailure)
+	if len(cells) < len(circumstances)*len(columns) {
+		return
+	}
+	table := "| |"
+	for _, f := range columns {
+		table += " " + f.name + " |"
+	}
+	table += "\n|" + strings.Repeat(" --- |", len(columns)+1)
+	passed := 0
+	for _, c := range circumstances {
+		table += "\n| " + c.name + " |"
+		for _, f := range columns {
+			result := cells[c.name+"/"+f.name]
+			if !result.met {
+				result.text = "**" + result.text + "**"
+			} else if f.name != noFailure.name {
+				passed++
+			}
+			table += " " + result.text + " |"
+		}
+	}
+	fmt.Println("\n" + table)
+	all := len(circumstances) * len(totalFailures)
+	publish(t, fmt.Sprintf("%d of %d simulated total failures", passed, all))
+	assert.GreaterOrEqual(t, float64(passed), 0.9*float64(all), "total failures that alert in time")
+}
