@@ -57,6 +57,7 @@ type statusPageData struct {
 	TypePrefix  string
 
 	StalledUntil     string          // the time until which no chat can end; empty if the clock is running
+	RejectReasons    string          // see recentRejectReasons
 	Storage          *StorageProblem // nil if there is none
 	UnstoredRequests string          // number of requests that the HTTP receiver failed to store; empty if there were none
 
@@ -119,6 +120,7 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 		data.suggestCommands(o)
 		if data.Status.ServesKPIs() {
 			data.Rejects = g.engine.Rejects()
+			data.RejectReasons = recentRejectReasons(data.Rejects, data.Status.Clock)
 			data.Incidents = newIncidentTable(kpis.Families())
 			var err error
 			if data.Bots, err = newBotTable(kpis.Families(), g.engine.BotProblems(), services, data.Now, o.Windows); err != nil {

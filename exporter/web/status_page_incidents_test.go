@@ -53,7 +53,8 @@ func TestEveryTestedKPIHasATitle(t *testing.T) {
 		for _, b := range m.Baselines {
 			for i := range b.Measures {
 				title := gaugeLabels{KPI: b.Name, Outcome: b.Measures[i].Outcome}.Title()
-				require.Equal(t, len(b.Tests) > 0, title != "", b.Name)
+				hasSeries := slices.Contains(collectors.BaselineDeviation.Label("kpi").Values, b.Name)
+				require.Equal(t, hasSeries, title != "", b.Name)
 			}
 		}
 	}

@@ -50,3 +50,23 @@ func TestStatusPageShowsEventsThatWereNotStored(t *testing.T) {
 	_, _, page := r.get("/")
 	require.Contains(t, page, "the receiver has answered 3 requests with\nstatus 503")
 }
+
+func TestStatusPageListsRecentRejectionsAsAProblem(t *testing.T) {
+	const problem = "Events were rejected in the last hour</span>, so they are missing from the KPIs.\n" +
+		`See the <a href="#rejected">list</a>. Reasons: malformed, unknown_type.</p>`
+	for age, isListed := range map[time.Duration]bool{59 * time.Minute: true, time.Hour: false} {
+		now := time.Now()
+		valid := event.New(event.MessageUser, "/b", "1", now)
+		valid.Bot, valid.Channel, valid.Chat, valid.User = "shop", "web", "c-1", "u-1"
+		deadLetter := `{"specversion": "1.0", "id": "2", "source": "/b", "type": "bot.dead_letter", "data": {}}`
+		rejectedAt := now.Add(-age).UnixNano()
+		_, _, page := run(t, newStream(
+			stream.Message{Seq: 1, Time: rejectedAt, Data: []byte(deadLetter)},
+			stream.Message{Seq: 2, Time: rejectedAt, Data: []byte(deadLetter)},
+			stream.Message{Seq: 3, Time: rejectedAt, Data: []byte("{")},
+			stream.Message{Seq: 4, Time: valid.Time, Data: valid.AppendJSON(nil, "")},
+		), nopStore{}).get("/")
+		require.Equal(t, isListed, strings.Contains(page, `id="problems"`), page)
+		require.Equal(t, isListed, strings.Contains(page, problem), page)
+	}
+}

@@ -2,11 +2,14 @@ package web
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 )
 
 // earlyRejections lists the reasons for which the receiver rejects a request before it reads the events.
@@ -39,6 +42,18 @@ func describeRejections(registry prometheus.Gatherer, reads func() map[string]fl
 		unstored = requestCount(n)
 	}
 	return strings.Join(list, " and "), unstored
+}
+
+// recentRejectReasons lists the reasons for which messages were rejected in the hour before a stream time. It is "" if there were none.
+func recentRejectReasons(rejects []engine.Rejected, now time.Time) string {
+	var reasons []string
+	for _, r := range rejects {
+		if now.Sub(r.Time) < time.Hour {
+			reasons = append(reasons, r.Reason)
+		}
+	}
+	slices.Sort(reasons)
+	return strings.Join(slices.Compact(reasons), ", ")
 }
 
 func rejectionsByReason(registry prometheus.Gatherer) map[string]float64 {
