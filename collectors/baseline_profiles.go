@@ -58,7 +58,7 @@ type learner struct {
 	needs, changesWith evidence           // see Measure
 	shownBy            *metric.Def        // see Measure
 	count, sum         Tally              // the denominator and the numerator of the measure
-	twin               *learner           // see Baseline.twinOf; may be nil
+	twin               *learner           // see baseline.Spec.TwinOf; may be nil
 	limit              *metric.LabelLimit // limits the items; nil if the baseline has none
 	quota              *quota
 	byPair             []*subject
@@ -111,8 +111,8 @@ func (p *profiles) addLearner(b *Baseline, m *Measure, limit *metric.LabelLimit)
 		l.sum = *sum
 	}
 	p.learners = append(p.learners, l)
-	if b.twinOf != nil {
-		p.learner(b.twinOf.Name, "").twin = l
+	if b.TwinOf != "" {
+		p.learner(b.TwinOf, "").twin = l
 	}
 	for _, kind := range l.kinds {
 		p.byKind[kind] = append(p.byKind[kind], l)
@@ -193,7 +193,7 @@ func (p *profiles) observeEvent(l *learner, f *session.Fact) {
 	if count == 0 && sum == 0 || l.GaugesOnly && p.undetected {
 		return
 	}
-	isOptional := l.Presence || l.twinOf != nil // many bots never send the events that these baselines add up
+	isOptional := l.Presence || l.TwinOf != "" // many bots never send the events that these baselines add up
 	if isOptional && sum == 0 && l.find(subjectKey{pair: f.Pair}) == nil {
 		return
 	}

@@ -34,7 +34,7 @@ func (lists *seriesLists) add(s *subject) {
 		}
 	}
 	l := s.learner
-	if l.twinOf != nil {
+	if l.TwinOf != "" {
 		return
 	}
 	isKPI := !l.Presence && !l.Volume

@@ -3,7 +3,7 @@ package collectors
 import "github.com/bot-exporter/bot-exporter/collectors/baseline"
 
 // A twin tests the same KPI as another baseline, but leaves out observations that can dilute it. It has the same tests, and no
-// series of its own. See Baseline.twinOf.
+// series of its own. See baseline.Spec.TwinOf.
 
 // twin returns the subject's twin, or nil.
 func (s *subject) twin() *subject {

@@ -20,8 +20,7 @@ type Baseline struct {
 	// GaugesOnly says that the baseline has no series of the [BaselineCounters].
 	GaugesOnly bool
 
-	kinds  []event.Kind // kinds of the events that are observed; empty if closed chats are observed instead
-	twinOf *Baseline    // see baseline_twins.go
+	kinds []event.Kind // kinds of the events that are observed; empty if closed chats are observed instead
 }
 
 // Measure is a quotient that a [Baseline] learns. Its denominator counts the observations, and its numerator sums

@@ -88,7 +88,7 @@ func TestBaselinesAreDeclaredConsistently(t *testing.T) {
 	var outcomes []string
 	for _, l := range New(Defaults()).profiles.learners {
 		require.Equal(t, !l.GaugesOnly, slices.Contains(BaselineKPI.Values, l.Name), l.Name)
-		require.Equal(t, l.twinOf == nil, slices.Contains(BaselineDeviation.Label("kpi").Values, l.Name), l.Name)
+		require.Equal(t, l.TwinOf == "", slices.Contains(BaselineDeviation.Label("kpi").Values, l.Name), l.Name)
 		if l.outcome != "" {
 			outcomes = append(outcomes, l.outcome)
 		}

@@ -102,13 +102,13 @@ var HandoverBaseline = &Baseline{
 // HandoverBaseline, because some bots have only buttons or report no messages.
 var engagedHandoverBaseline = &Baseline{
 	Spec: baseline.Spec{
-		Name: "engaged_handover", Scale: baseline.Rate, Tests: HandoverBaseline.Tests, Lags: true, Staffed: true,
-		Causes: llmOutage, Aftermath: time.Hour,
+		Name: "engaged_handover", TwinOf: HandoverBaseline.Name, Scale: baseline.Rate, Tests: HandoverBaseline.Tests,
+		Lags: true, Staffed: true, Causes: llmOutage, Aftermath: time.Hour,
 		Threshold: baseline.Threshold{Window: HandoverBaseline.Threshold.Window},
 	},
 	Measures:   []Measure{{KPI: KPI{}.perChat(requestsAfterMessage, firstMessages), needs: hasHandovers, shownBy: HandoverChats}},
-	GaugesOnly: true, twinOf: HandoverBaseline,
-	kinds: []event.Kind{event.MessageUser, event.HandoverRequested},
+	GaugesOnly: true,
+	kinds:      []event.Kind{event.MessageUser, event.HandoverRequested},
 }
 
 // AcceptancesBaseline notices if human agents no longer accept takeover requests at a time when they usually do.

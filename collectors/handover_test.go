@@ -2,6 +2,10 @@ package collectors
 
 import (
 	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -179,4 +183,27 @@ func TestIdleHelpDeskIsAnIncidentOnlyInItsOpeningHours(t *testing.T) {
 	}
 	run(day+4*time.Hour, true)
 	require.Empty(t, r.alerting())
+}
+
+// A small segment needs days to show the rise, so the estimate of its start can be days late.
+func TestLastingRiseInHandoversExplainsItsSegmentsButNoLaterRise(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	r := newBaselineRun(Defaults())
+	run := func(days int, rate, inLargestSegment float64) {
+		for range days * 600 {
+			segment := int(math.Pow(30, random.Float64()))
+			chat := []event.Event{inSegment(strconv.Itoa(segment)), botMessage, handover, chatEnd}
+			if random.Float64() >= map[bool]float64{false: rate, true: inLargestSegment}[segment == 1] {
+				chat = slices.Delete(chat, 2, 3)
+			}
+			r.chat(1, day/600, chat...)
+		}
+	}
+	run(21, 0.1, 0.1)
+	for days := range 10 {
+		run(1, 0.3, 0.3)
+		require.Equal(t, []string{"handover up"}, r.alerting(), "after %d days", days+1)
+	}
+	run(1, 0.3, 0.8)
+	require.Equal(t, []string{"handover up", "segment_outcome 1 escalated up"}, r.alerting())
 }

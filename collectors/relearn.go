@@ -28,7 +28,7 @@ var kpiOfOutcome = map[string]string{"escalated": "handover", "abandoned": "aban
 // it changes nothing and returns an error. Otherwise, the Set must only be saved afterwards.
 func (s *Set) Relearn(f BaselineFilter) (Relearned, error) {
 	p := s.profiles
-	selected := slices.DeleteFunc(slices.Clone(p.subjects), func(s *subject) bool { return s.learner.twinOf != nil })
+	selected := slices.DeleteFunc(slices.Clone(p.subjects), func(s *subject) bool { return s.learner.TwinOf != "" })
 	names := []string{f.Bot, f.Channel, f.KPI, f.Tool, f.Segment, f.Evaluator}
 	for i, label := range []*metric.Label{&metric.Bot, &metric.Channel, &BaselineKPI, &Tool, &Segment, &Evaluator} {
 		if names[i] == "" && label != &metric.Bot {

@@ -46,7 +46,7 @@ var SegmentBaseline = &Baseline{
 	Spec: baseline.Spec{
 		Name: "segment_outcome", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.25, Spare: 6, Staffed: true, DoubtsBadStart: true,
 		// A chat with a handover can close four hours after its last message.
-		Causes: []string{"llm_errors", "handover", "engaged_handover", "abandonment"}, Aftermath: 5 * time.Hour,
+		Causes: []string{"llm_errors", "handover", "abandonment"}, Aftermath: 5 * time.Hour,
 	},
 	Per: []metric.Label{Segment, SegmentChats.Label("outcome")},
 	Measures: []Measure{

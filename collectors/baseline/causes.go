@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -44,12 +45,16 @@ func (s *Subject) explain(minute int64) {
 // hasCause reports whether an incident of the subject has a cause whose aftermath lasted until after the given minute.
 func (s *Subject) hasCause(effect *incident, minute int64) bool {
 	aftermath := int64(s.spec.Aftermath / time.Minute)
-	explains := func(cause *incident) bool {
-		return cause.wasOpenSince(minute-aftermath) && s.spec.mayResultFrom(effect, cause)
-	}
 	return slices.ContainsFunc(s.monitor.troubled[s.bot], func(other *Subject) bool {
-		if other.channel != s.channel || !slices.Contains(s.spec.Causes, other.spec.Name) {
+		kpi := cmp.Or(other.spec.TwinOf, other.spec.Name)
+		if other.channel != s.channel || !slices.Contains(s.spec.Causes, kpi) {
 			return false
+		}
+		explains := func(cause *incident) bool {
+			if !cause.wasOpenSince(minute - aftermath) {
+				return false
+			}
+			return s.spec.mayResultFrom(effect, cause) || kpi == s.Whole && effect.isPartOf(cause)
 		}
 		for i := range other.worsenings {
 			if explains(&other.worsenings[i].incident) {
@@ -73,4 +78,12 @@ func (spec *Spec) mayResultFrom(effect, cause *incident) bool {
 	// An estimated start can be a day too early, so an incident that opens right after its cause began with it too.
 	beganEarlier := effect.since < cause.since-startError && effect.opened > latestStart
 	return !beganEarlier && math.Abs(effect.size())-effect.sizeError() <= limit
+}
+
+// isPartOf reports whether the incident of a segment is no larger than the incident of its channel. A small segment needs days to
+// show the change, so its estimated start says little.
+func (in *incident) isPartOf(whole *incident) bool {
+	const unevenness, standardErrors = 1.25, 3.5
+	byChance := standardErrors * math.Sqrt(variance(in.usualRate()+whole.size())/in.count)
+	return in.opened >= whole.since && in.size() <= unevenness*whole.size()+byChance
 }

@@ -17,20 +17,24 @@ type collapse struct {
 	plausible float64 // the lowest plausible rate
 	cluster   float64 // the number of failures that count as one in collapseLimit and resumeLimit
 	mayDrop   bool    // a lower rate can be an improvement
+	patience  int64   // the number of minutes for which no gap is an incident
 }
 
 func (spec *Spec) collapseOf(u *usual) collapse {
 	if !spec.Presence {
 		return collapse{plausible: min(u.floor, maxPlausibleRate), cluster: 1, mayDrop: true}
 	}
+	const (
+		hourlyBatch = 75   // minutes; the events may be imported every hour
+		burstMargin = 1.25 // the measured dispersion is limited
+		minCluster  = 0.5
+	)
 	dispersion := u.variance / variance(u.value)
+	cluster := max(dispersion*(1-u.floor), minCluster) // an event that almost always follows is rarely missing by chance
 	if spec.Bursts {
-		const margin = 1.25 // the measured dispersion is limited
-		return collapse{plausible: u.floor, cluster: margin * dispersion}
+		cluster = burstMargin * dispersion
 	}
-	// An event that almost always follows is rarely missing by chance.
-	const minCluster = 0.5
-	return collapse{plausible: u.floor, cluster: max(dispersion*(1-u.floor), minCluster)}
+	return collapse{plausible: u.floor, cluster: cluster, patience: hourlyBatch}
 }
 
 // watchCollapse looks for a rate that has fallen to almost zero.
@@ -53,6 +57,9 @@ func (d *detector) watchCollapse(latest evidence, c collapse) {
 		*current = evidence{}
 	}
 	lasted := min(float64(minute-current.since)/minutesPerHour, 1) // a busy bot can afford to wait
+	if minute-current.since < c.patience {
+		lasted = 0
+	}
 	d.report(minute, lasted*max(missing, 0)/(collapseLimit*c.cluster), current)
 }
 

@@ -117,6 +117,9 @@ func (p *Profile) newForecast(past []day) *forecast {
 		}
 		low := func(hour int) float64 { return max(rates[wrap(hour)]-doubts[wrap(hour)], 0) }
 		f.hours[hour].floor = min(low(hour-1), low(hour), low(hour+1), p.spec.provenRate(alike, hour))
+		if p.spec.Presence {
+			f.hours[hour].floor = min(f.hours[hour].floor, lowestRateAround(ordinary, hour))
+		}
 	}
 	return f
 }

@@ -3,6 +3,22 @@ package baseline
 // rhythm holds a value for each hour of a day.
 type rhythm [hoursPerDay]float64
 
+// lowestRateAround returns the lowest average of an hour and of its neighbors. Unlike the daily rhythm, it does not spread a
+// batch of events over the hours around it.
+func lowestRateAround(days []*lesson, hour int) float64 {
+	lowest := 1.0
+	for offset := -1; offset <= 1; offset++ {
+		var all sample
+		for _, d := range days {
+			all.add(d.hours[wrap(hour+offset)])
+		}
+		if all.size > 0 {
+			lowest = min(lowest, all.rate())
+		}
+	}
+	return lowest
+}
+
 // dailyRhythm returns the average rate in each hour. An hour with few observations stays close to its neighbors,
 // and they stay close to the overall rate.
 func dailyRhythm(days []*lesson, overall float64) (rates rhythm) {

@@ -17,7 +17,10 @@ const MaxTests = 2
 
 // Spec says how a [Monitor] treats the subjects of one KPI.
 type Spec struct {
-	Name  string
+	Name string
+	// TwinOf names a KPI that this one measures too, on a part of its observations. As a cause, it has that name.
+	TwinOf string
+
 	Scale Scale
 	Tests []Test // at most MaxTests
 	// Margin is the share by which an incident needs more evidence. It leaves most of a bot's false alarms to its main KPIs.

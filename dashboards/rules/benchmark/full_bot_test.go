@@ -153,7 +153,8 @@ func (s *fullSimulator) converse(c *simulatedChat, llmErrors float64) {
 		return
 	}
 	if s.happens(s.rated) {
-		c.send(30, event.Event{Kind: event.CSATSubmitted, Score: uint8(s.score()), Scale: 5})
+		wait := max(30, int(timeOf(s.ratingsArrive).Sub(c.latest).Seconds()))
+		c.send(wait, event.Event{Kind: event.CSATSubmitted, Score: uint8(s.score()), Scale: 5})
 	}
 }
 

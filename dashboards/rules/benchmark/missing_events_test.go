@@ -28,6 +28,8 @@ var irregularBots = map[string][]change{
 	"short Friday":        with(officeDesk, everyWeek(4*day+13*hour, 6*hour, acceptedShare(0))),
 	"lunch break":         with(officeDesk, func(w *world) { w.accepted *= oneIf(w.minute%day/hour != 12) }),
 	"survey after agents": with(officeDesk, responseRate(0.6), func(w *world) { w.agentSurvey = true }),
+	"hourly ratings":      with(func(w *world) { w.ratingsArrive = (w.minute/hour + 1) * hour }),
+	"nightly ratings":     with(nightlyRatings),
 	"bursts of LLM calls": with(func(w *world) { w.llmShare, w.llmCalls = 0.15, 12 }),
 	"few LLM chats":       with(func(w *world) { w.llmShare = 0.3 }),
 	"crawler wave":        with(during(days(20, 22), func(w *world) { w.emptyChats = 5 })),
