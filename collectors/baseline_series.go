@@ -80,7 +80,9 @@ func (s *Set) AnticipateIncidents(now int64) {
 }
 
 func (lists *seriesLists) remove(s *subject) {
-	all := []*[]baselineSeries{&lists.counters, &lists.tests, &lists.incidents, &lists.worsenings, &lists.bots, &lists.thresholds, &lists.rates}
+	all := []*[]baselineSeries{
+		&lists.counters, &lists.tests, &lists.incidents, &lists.worsenings, &lists.bots, &lists.thresholds, &lists.rates,
+	}
 	for _, list := range all {
 		*list = slices.DeleteFunc(*list, func(series baselineSeries) bool { return series.subject == s })
 	}

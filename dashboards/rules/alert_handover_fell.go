@@ -27,7 +27,8 @@ func (f fallAlert) add(sel selection, s ShareDrop) {
 	if s.Chosen { // the default factor finds smaller falls than the exporter does
 		a.Expr = promql.Union(a.Expr, earlier.Expr, f.belowUsual(sel, s))
 		a.Summary = botChannelPrefix + "far fewer chats than usual have a handover."
-		a.Threshold = "the handover rate is below {factor:percent} of its usual value or of the rates yesterday and last week, or if " + a.Threshold
+		a.Threshold = "the handover rate is below {factor:percent} of its usual value or of the rates yesterday and last week, " +
+			"or if " + a.Threshold
 		a.facts = ""
 		a.pending = nil
 	}

@@ -20,8 +20,8 @@ var kpiTitles = map[string]string{
 	"handover": "Handover rate", "fallback": "Fallback rate", "abandonment": "Abandonment rate", "negative_feedback": "Negative feedback rate",
 	"llm_errors": "LLM error rate", "tool_errors": "Tool error rate", "escalated": "Escalation rate", "abandoned": "Abandonment rate",
 	"csat": "CSAT", "evaluation_score": "Evaluation score",
-	"ratings": "Share of chats with a rating", "acceptances": "Share of accepted handovers", "llm_calls": "Share of responses with an LLM call",
-	"user_messages": "Share of the usual traffic",
+	"ratings": "Share of chats with a rating", "acceptances": "Share of accepted handovers",
+	"llm_calls": "Share of responses with an LLM call", "user_messages": "Share of the usual traffic",
 }
 
 // incidentTable is the status page's view of the gauges that the learned alerts read.
