@@ -3,6 +3,8 @@ package dashboards
 import (
 	"slices"
 
+	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
+
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
@@ -57,7 +59,8 @@ func llmBoard(b *board) {
 	charts := ofType(shared, "timeseries")
 	top := min(1, len(charts)) // a second shared chart goes below the first
 	calls := b.lines("LLM calls over time", "Number of LLM calls, including failed calls.").
-		series("calls", b.perStep(collectors.AllLLMCalls), color(primary)).watchedBy("BotEventsMissing").noValue(noModelCall)
+		series("calls", b.perStep(collectors.AllLLMCalls), color(primary)).watchedBy("BotEventsMissing").noValue(noModelCall).withWidth(4)
+	options[timeseries.Options](calls).Legend.ShowLegend = false // the chart is narrow, and has one line
 	b.alertCharts(slices.Concat([]*panel{errorRate}, charts[:top], []*panel{b.monthCostChart(), b.costChart(), calls}, charts[top:])...)
 	b.line(tileHeight,
 		b.kpi(collectors.FailedLLMCalls).noValue(noModelCall),

@@ -17,7 +17,7 @@ func toolsModule() module {
 				collectors.ToolErrorBaseline, collectors.Tool).noValue("No failed tool calls"),
 			b.bars("Tool errors over time", "Number of failed tool calls, by tool and error type."+unfiltered).
 				series(legendOf(collectors.Tool, collectors.Error), failed.Where(">", 0)).
-				withRankedLegend("Total", "sum").noValue("No failed tool calls").withWidth(10),
+				withRankedLegend("Total", "sum").noValue("No failed tool calls").withWidth(8),
 			b.table("Tools", "Number of calls, error rate and latency for each tool, such as an API or a knowledge base."+unfiltered).
 				key("Tool", collectors.Tool, append(freeFormColumn(), minWidth(120))...).
 				callColumns(collectors.ToolErrorRate).
