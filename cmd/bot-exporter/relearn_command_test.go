@@ -98,7 +98,7 @@ func testRelearn(t *testing.T, rollBack bool) {
 	require.Zero(t, metricValue(after, deviation, shop, handover))
 	require.Zero(t, metricValue(after, collectors.ThresholdApplies.Name, shop, handover), "the fixed threshold must not take over")
 	require.GreaterOrEqual(t, metricValue(after, deviation, `bot="bank"`, handover), 1.0)
-	require.NotContains(t, after, collectors.Silence.Name+`{bot="old"`)
+	require.Contains(t, after, collectors.Silence.Name+`{bot="old",channel="web"} 0`+"\n", "a removed series would linger in the rule")
 
 	if rollBack { // Release 0.7.0 discards the detectors, so the upgrade searches the profiles for incidents.
 		released := p.scrapeUntil(26.5, releasedServer(t, "ac85965a", storage), collectors.BaselineExpected.Name)
