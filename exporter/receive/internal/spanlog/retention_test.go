@@ -64,9 +64,9 @@ func TestNewSpanStreamKeepsSpansNoLongerThanEvents(t *testing.T) {
 
 func TestNewSpanStreamKeepsSpansNoLongerThanPartitions(t *testing.T) {
 	r := newReceiver(receivetest.Start(t))
-	require.NoError(t, r.JetStream().DeleteStream(t.Context(), "BOT_EVENTS"))
 	_, err := jetstream.EnsureStream(t.Context(), r.Conn, jetstream.StreamSettings{Name: "BOT_EVENTS_0", Subjects: []string{"bot.p.0.>"}, MaxAge: day})
 	require.NoError(t, err)
+	require.NoError(t, r.JetStream().DeleteStream(t.Context(), "BOT_EVENTS"))
 
 	r.sendTurn("shop")
 
