@@ -16,6 +16,7 @@ require (
 	github.com/google/go-cmp v0.7.0 // tests: diffs of golden files
 	github.com/google/uuid v1.6.0 // tests: the Go example in the docs
 	github.com/grafana/grafana-foundation-sdk/go v0.0.22 // builders for Grafana dashboards
+	github.com/itchyny/gojq v0.12.21 // runs the jq programs of --mapping.file
 	github.com/klauspost/compress v1.20.3 // compression of scrapes, requests and event files
 	github.com/mileusna/useragent v1.3.5 // derives the device and browser from a User-Agent header
 	github.com/minio/highwayhash v1.0.4 // repairs the checksum of a stream's metadata in the embedded NATS server
@@ -68,6 +69,7 @@ require (
 	github.com/google/go-tpm v0.9.8 // indirect
 	github.com/grafana/regexp v0.0.0-20250905093917-f7b3be9d1853 // indirect
 	github.com/huandu/xstrings v1.5.0 // indirect
+	github.com/itchyny/timefmt-go v0.1.9 // indirect
 	github.com/jpillora/backoff v1.0.0 // indirect
 	github.com/json-iterator/go v1.1.12 // indirect
 	github.com/kylelemons/godebug v1.1.0 // indirect

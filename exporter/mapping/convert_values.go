@@ -1,0 +1,142 @@
+package mapping
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"math"
+	"math/big"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+)
+
+// fieldTypes has the type of each field by its name. Fields that share a name also share their JSON type.
+var fieldTypes = func() map[string]event.Type {
+	types := map[string]event.Type{event.VersionAttribute: event.TypeName}
+	for _, f := range event.Fields() {
+		if f.In != "" {
+			types[f.Name] = f.Type
+		}
+	}
+	return types
+}()
+
+func isAbsent(value any) bool { return value == nil || value == "" }
+
+func isObject(value any) bool {
+	_, ok := value.(map[string]any)
+	return ok
+}
+
+// appendConverted appends a value in the JSON type of its field if the meaning is certain. It leaves other values for the decoder to
+// reject.
+func appendConverted(dst []byte, name string, value any) []byte {
+	text, isScalar := scalarText(value)
+	if !isScalar {
+		return appendUnchanged(dst, value)
+	}
+	switch fieldTypes[name] {
+	case event.TypeName, event.TypeText:
+		if name == "error" && text == "0" && value != "0" {
+			break // The code 0 usually means success, so it must not count as an error.
+		}
+		if len(text) > event.MaxName && (name == "chat" || name == "user" || name == "message") {
+			// Some platforms have longer IDs than the schema allows, and jq has no hash function.
+			sum := sha256.Sum256([]byte(text))
+			text = hex.EncodeToString(sum[:])
+		}
+		return appendString(dst, text)
+	case event.TypeScore, event.TypeScale, event.TypeTokens, event.TypeSeconds, event.TypeCost, event.TypeGrade:
+		if number := jsontext.Value(strings.TrimSpace(text)); number.Kind() == '0' && number.IsValid() {
+			return append(dst, number...)
+		}
+	case event.TypeBool:
+		switch strings.ToLower(text) {
+		case "true", "1":
+			return append(dst, "true"...)
+		case "false", "0":
+			return append(dst, "false"...)
+		}
+	default:
+	}
+	return appendUnchanged(dst, value)
+}
+
+// scalarText returns the text of a string or a number.
+func scalarText(value any) (string, bool) {
+	switch v := value.(type) {
+	case string:
+		return v, true
+	case json.Number:
+		return string(v), true
+	case int:
+		return strconv.Itoa(v), true
+	case *big.Int:
+		return v.String(), true
+	case float64:
+		return strconv.FormatFloat(v, 'f', -1, 64), !math.IsNaN(v) && !math.IsInf(v, 0)
+	}
+	return "", false
+}
+
+// appendAsText appends a string or a number as a JSON string, and any other value as an empty string.
+func appendAsText(dst []byte, value any) []byte {
+	text, _ := scalarText(value)
+	return appendString(dst, text)
+}
+
+// appendUnchanged appends a value as JSON. It leaves out the content of objects and arrays, which no field accepts and which may be
+// message text.
+func appendUnchanged(dst []byte, value any) []byte {
+	switch v := value.(type) {
+	case string:
+		return appendString(dst, v)
+	case bool:
+		return strconv.AppendBool(dst, v)
+	case map[string]any:
+		return append(dst, "{}"...)
+	case []any:
+		return append(dst, "[]"...)
+	}
+	if number, ok := scalarText(value); ok {
+		return append(dst, number...)
+	}
+	return append(dst, "null"...) // like jq, for NaN
+}
+
+func appendString(dst []byte, text string) []byte {
+	dst, _ = jsontext.AppendQuote(dst, text) // The error only says that invalid UTF-8 was replaced.
+	return dst
+}
+
+// parseTime reads a Unix time, or a date with a time of day. It refuses placeholders such as 0, and dates such as 03/04/2026 whose order
+// is unknown.
+func parseTime(value any, zones *timetext.Resolver) (time.Time, bool) {
+	text, ok := scalarText(value)
+	if !ok {
+		return time.Time{}, false
+	}
+	text = strings.TrimSpace(text)
+	if number, ok := timetext.ScanNumber(text); ok {
+		if t, _, ok := number.Unix(); ok {
+			return t, true
+		}
+	}
+	stamp, ok := timetext.Scan(text)
+	if !ok || !stamp.HasClock {
+		return time.Time{}, false
+	}
+	order := timetext.Unknown
+	if stamp.Dotted {
+		order = timetext.DayFirst
+	}
+	t, result := zones.Resolve(&stamp, order)
+	hasInstant := result != timetext.NoSuchDate && result != timetext.UnknownZone
+	return t, hasInstant && t.Unix() >= timetext.MinUnix && t.Unix() < timetext.MaxUnix
+}

@@ -1,0 +1,157 @@
+package mapping
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+)
+
+// source is the source attribute of all mapped events. The NATS bridge uses the same value.
+const source = "/nats"
+
+// agentPrefix starts the flat names of the fields in the object agent, such as agent.id.
+const agentPrefix = "agent."
+
+// encoder turns the outputs of a program into CloudEvents.
+type encoder struct {
+	text       []byte // the payloads
+	typePrefix string
+	times      *timetext.Resolver
+	names      []string // scratch space
+}
+
+func newEncoder(typePrefix string) encoder {
+	return encoder{typePrefix: typePrefix, times: timetext.NewResolver(time.UTC)}
+}
+
+// encode appends an output to e.text. The argument index is the number of earlier outputs for the message.
+func (e *encoder) encode(fields map[string]any, m *stream.Message, index int) (out Output) {
+	start := len(e.text)
+	e.text = append(e.text, `{"specversion":"1.0","source":"`+source+`","id":`...)
+	e.appendID(fields, m, index)
+	e.appendType(fields["type"])
+	if value := fields["time"]; !isAbsent(value) {
+		out.UnreadableTime = !e.appendTime(value)
+	}
+	e.appendField(event.VersionAttribute, fields[event.VersionAttribute])
+	e.text = append(e.text, `,"data":{`...)
+	e.appendData(fields)
+	e.text = append(e.text, "}}"...)
+	out.Payload = slices.Clip(e.text[start:])
+	return out
+}
+
+// appendID appends an ID that is the same whenever the event is read.
+func (e *encoder) appendID(fields map[string]any, m *stream.Message, index int) {
+	own := fields["id"]
+	switch _, isScalar := scalarText(own); {
+	case isAbsent(own):
+		// The time tells apart the messages of a stream that was created anew.
+		e.text = strconv.AppendUint(append(e.text, '"'), m.Seq, 10)
+		e.text = strconv.AppendInt(append(e.text, '-'), m.Time, 10)
+		e.text = strconv.AppendInt(append(e.text, '-'), int64(index), 10)
+		e.text = append(e.text, '"')
+	case isScalar:
+		// A bot's own ID may be unique only within a chat and an event type.
+		start := len(e.text)
+		for _, name := range [...]string{"bot", "channel", "chat", "type", "id"} {
+			e.text = appendAsText(e.text, fields[name])
+		}
+		sum := sha256.Sum256(e.text[start:])
+		e.text = hex.AppendEncode(append(e.text[:start], '"'), sum[:16])
+		e.text = append(e.text, '"')
+	default:
+		e.text = appendUnchanged(e.text, own)
+	}
+}
+
+func (e *encoder) appendType(value any) {
+	name, isText := value.(string)
+	if !isText || name == "" {
+		e.appendField("type", value)
+		return
+	}
+	e.text = append(e.text, `,"type":`...)
+	e.text = appendString(e.text, e.typePrefix+strings.TrimPrefix(name, event.DefaultTypePrefix))
+}
+
+// appendTime appends the time attribute, and reports whether the value is a time.
+func (e *encoder) appendTime(value any) bool {
+	t, ok := parseTime(value, e.times)
+	if ok {
+		e.text = append(e.text, `,"time":"`...)
+		e.text = t.UTC().AppendFormat(e.text, time.RFC3339Nano)
+		e.text = append(e.text, '"')
+	}
+	return ok
+}
+
+// appendData appends the members of the data object. It includes unknown fields, so that users get hints about misspelled names.
+func (e *encoder) appendData(fields map[string]any) {
+	hasAgent := false
+	e.names = e.names[:0]
+	for name, value := range fields {
+		switch {
+		case name == "id" || name == "type" || name == "time" || name == event.VersionAttribute:
+		case strings.HasPrefix(name, agentPrefix) || name == "agent" && isObject(value):
+			hasAgent = true
+		default:
+			e.names = append(e.names, name)
+		}
+	}
+	slices.Sort(e.names)
+	for _, name := range e.names {
+		e.appendField(name, fields[name])
+	}
+	if hasAgent {
+		e.appendAgent(fields)
+	}
+}
+
+// appendAgent appends the only nested object of the schema, unless all its fields are absent.
+func (e *encoder) appendAgent(fields map[string]any) {
+	nested, isNested := fields["agent"].(map[string]any)
+	if !isNested && !isAbsent(fields["agent"]) {
+		return // appendData has appended the invalid value
+	}
+	start := len(e.text)
+	e.appendName("agent")
+	e.text = append(e.text, '{')
+	for _, name := range [...]string{"id", "name", "kind"} {
+		value := fields[agentPrefix+name]
+		if isAbsent(value) {
+			value = nested[name]
+		}
+		e.appendField(name, value)
+	}
+	if e.atObjectStart() {
+		e.text = e.text[:start]
+		return
+	}
+	e.text = append(e.text, '}')
+}
+
+// appendField appends a member to the current object, unless the value is absent.
+func (e *encoder) appendField(name string, value any) {
+	if isAbsent(value) {
+		return
+	}
+	e.appendName(name)
+	e.text = appendConverted(e.text, name, value)
+}
+
+func (e *encoder) appendName(name string) {
+	if !e.atObjectStart() {
+		e.text = append(e.text, ',')
+	}
+	e.text = append(appendString(e.text, name), ':')
+}
+
+func (e *encoder) atObjectStart() bool { return e.text[len(e.text)-1] == '{' }

@@ -1,0 +1,108 @@
+package mapping
+
+import (
+	"bytes"
+	"encoding/json"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// jsonParser converts the JSON values of a message to the types that gojq expects. It takes a third of the time of encoding/json,
+// because all strings of a message share one allocation.
+type jsonParser struct {
+	text    string
+	buffer  bytes.Buffer
+	decoder jsontext.Decoder
+}
+
+// reset starts to parse a message. Like jq, the parser accepts repeated keys and invalid UTF-8. Text that a bot has cut off in the middle
+// of a character must not cost the event.
+func (p *jsonParser) reset(message []byte) {
+	message = bytes.TrimPrefix(message, []byte(byteOrderMark))
+	p.text = string(message)
+	p.buffer = *bytes.NewBuffer(message) // The decoder reads a bytes.Buffer without copying it.
+	p.decoder.Reset(&p.buffer, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+}
+
+// atEnd reports whether the rest of the message is whitespace.
+func (p *jsonParser) atEnd() bool {
+	return strings.TrimLeft(p.text[p.decoder.InputOffset():], " \t\r\n") == ""
+}
+
+// value returns the next value. The decoder limits the depth of the recursion.
+func (p *jsonParser) value() (any, error) {
+	switch p.decoder.PeekKind() {
+	case '{':
+		return p.object()
+	case '[':
+		return p.array()
+	case '"':
+		return p.string()
+	}
+	literal, err := p.literal()
+	switch literal {
+	case "null":
+		return nil, err
+	case "true", "false":
+		return literal == "true", err
+	}
+	return json.Number(literal), err // gojq keeps such a number exact
+}
+
+func (p *jsonParser) object() (map[string]any, error) {
+	if _, err := p.decoder.ReadToken(); err != nil {
+		return nil, err
+	}
+	object := map[string]any{}
+	for p.decoder.PeekKind() != '}' {
+		key, err := p.string()
+		if err != nil {
+			return nil, err
+		}
+		object[key], err = p.value()
+		if err != nil {
+			return nil, err
+		}
+	}
+	_, err := p.decoder.ReadToken()
+	return object, err
+}
+
+func (p *jsonParser) array() ([]any, error) {
+	if _, err := p.decoder.ReadToken(); err != nil {
+		return nil, err
+	}
+	array := []any{}
+	for p.decoder.PeekKind() != ']' {
+		element, err := p.value()
+		if err != nil {
+			return nil, err
+		}
+		array = append(array, element)
+	}
+	_, err := p.decoder.ReadToken()
+	return array, err
+}
+
+func (p *jsonParser) string() (string, error) {
+	quoted, err := p.literal()
+	if err != nil {
+		return "", err
+	}
+	if strings.IndexByte(quoted, '\\') < 0 {
+		return quoted[1 : len(quoted)-1], nil
+	}
+	text, _ := jsontext.AppendUnquote(nil, quoted) // The only remaining error says that invalid UTF-8 was replaced.
+	return string(text), nil
+}
+
+// literal returns the source text of the next value.
+func (p *jsonParser) literal() (string, error) {
+	value, err := p.decoder.ReadValue()
+	if err != nil {
+		return "", err
+	}
+	end := int(p.decoder.InputOffset())
+	return p.text[end-len(value) : end], nil
+}
