@@ -27,16 +27,16 @@ func TestStatusPageHealthAndCheckSayThatAllEventsAreRejected(t *testing.T) {
 	d.waitForSequence(4)
 
 	_, page := d.Get("/")
-	assert.Contains(t, page, "<h2>Problems</h2>\n"+`<p><span class="bad">All recent events were rejected:</span> `+engine.AllRejectedRemedy)
+	assert.Contains(t, page, "<h2>Problems</h2>\n"+`<p><span class="bad">All recent events were rejected:</span> `+engine.AllRejectedRemedy(false))
 	assert.NotContains(t, page, `class="good"`)
 
 	code, stdout, stderr := runCommand(t, "", "health", d.URL())
 	assert.Zero(t, code)
 	assert.Equal(t, "ready\n", stdout)
-	assert.Equal(t, "bot-exporter: warning: all recent events were rejected: "+engine.AllRejectedRemedy+"\n", stderr)
+	assert.Equal(t, "bot-exporter: warning: all recent events were rejected: "+engine.AllRejectedRemedy(false)+"\n", stderr)
 
 	code, _, stderr = runCommand(t, "", "check", "--nats", "--nats.url="+url)
 	assert.Equal(t, 1, code)
-	assert.Equal(t, "all events were rejected (1 malformed, 2 not_cloudevent): "+engine.AllRejectedRemedy+
+	assert.Equal(t, "all events were rejected (1 malformed, 2 not_cloudevent): "+engine.AllRejectedRemedy(false)+
 		"\n3 events, 3 rejected, 0 hints\n", stderr)
 }

@@ -14,11 +14,12 @@ import (
 
 func checkConfigCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("check-config", "Validate the configuration and print the effective settings.\n\n"+
-		"This command checks the configuration file, and also the token file and the price list if you specify them. Warnings are "+
+		"This command checks the configuration file, and also the mapping, the token file and the price list if you specify them. Warnings are "+
 		"printed to standard error and do not make the command fail. If the path of the token file or price list comes from an "+
 		"environment variable, a problem with that file is only a warning.\n\n"+
 		"Exits with 1 if a file is invalid, and with 2 if a file cannot be read.")
 	settings := cli.AddSettingFlags(cmd)
+	settings.AddMappingFlag(cmd)
 	settings.AddRuntimeFlags(cmd, cli.AddLogFlags(cmd, "info"))
 	format := cmd.Flag("format", "Output format. yaml prints all settings with comments. json prints only the settings that affect the "+
 		"metrics, in the form in which checkpoints store them.").Default("yaml").Enum("yaml", "json")

@@ -166,7 +166,7 @@ func TestCheckReadsTheLastMessagesOfTheStream(t *testing.T) {
 	require.Equal(t, 1, code)
 	require.Equal(t, 2, strings.Count(out, "invalid_value: time is \"noon\""))
 	require.Contains(t, out, "message 2 on bot.events.shop: ")
-	require.Equal(t, "all events were rejected (2 invalid_value): "+engine.AllRejectedRemedy+"\n2 events, 2 rejected, 0 hints\n", end)
+	require.Equal(t, "all events were rejected (2 invalid_value): "+engine.AllRejectedRemedy(false)+"\n2 events, 2 rejected, 0 hints\n", end)
 	code, _, text := runCommand(t, "", "check", "--nats", "--nats.url="+url, "--nats.stream=NONE")
 	require.Equal(t, 1, code)
 	require.Contains(t, text, "NONE")

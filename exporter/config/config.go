@@ -17,6 +17,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 )
 
@@ -40,7 +41,8 @@ func Policies() []string {
 type Config struct {
 	KPIs       collectors.Config
 	Events     event.Config
-	KeyID      string // identifies the pseudonymization key in KPIs.Session.Key
+	Mapping    *mapping.Program // translates the bots' own messages into events; nil if the messages are events
+	KeyID      string           // identifies the pseudonymization key in KPIs.Session.Key
 	OnMismatch Policy
 	Partition  partition.Partition // the partition that the stream holds
 	Changes    []string            // history of settings changes, which is saved in checkpoints

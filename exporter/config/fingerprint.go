@@ -7,12 +7,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 )
 
 // Fingerprint keys that do not correspond to settings in the configuration file.
 const (
 	partitionEntry = "partition"
+	mappingEntry   = "mapping" // the text of the program
 	changesEntry   = "changes" // one line per settings change, with the message at which it took effect
 	legacyEntry    = "former"  // present if the state keeps the legacy messenger defaults
 )
@@ -21,12 +23,15 @@ const (
 const maxChanges = 20
 
 // CountingSettings returns all settings that affect the metrics, keyed by name. If they apply, it
-// also includes the partition, the history of settings changes and the flag for legacy messenger
-// defaults.
+// also includes the partition, the mapping, the history of settings changes and the flag for legacy
+// messenger defaults.
 func (c Config) CountingSettings() map[string]string {
 	m := map[string]string{}
 	if c.Partition.Enabled() {
 		m[partitionEntry] = c.Partition.String()
+	}
+	if c.Mapping != nil {
+		m[mappingEntry] = c.Mapping.Text()
 	}
 	if len(c.Changes) > 0 {
 		m[changesEntry] = strings.Join(c.Changes, "\n")
@@ -88,6 +93,11 @@ func (c Config) WithFingerprint(fingerprint string) Config {
 			s.field(&c).parse(value)
 		}
 	}
+	if text, ok := entries[mappingEntry]; !ok {
+		c.Mapping = nil
+	} else if program, err := mapping.Parse(text); err == nil {
+		c.Mapping = program
+	}
 	c.Changes = ChangesOf(fingerprint)
 	c.Legacy = isLegacy(entries)
 	return c
@@ -103,6 +113,9 @@ func (c Config) ChangesFrom(previous Config) string {
 		if !s.live && from.String() != to.String() {
 			list = append(list, fmt.Sprintf("%s: %s -> %s", s.name, from.yaml(), to.yaml()))
 		}
+	}
+	if c.Mapping.Text() != previous.Mapping.Text() {
+		list = append(list, fmt.Sprintf("%s: %s -> %s", mappingEntry, previous.Mapping, c.Mapping))
 	}
 	return strings.Join(list, ", ")
 }

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -91,6 +92,7 @@ func (c Config) InheritFrom(fingerprint string) Config {
 			s.field(&c).parse(s.field(&previous).String())
 		}
 	}
+	c.Mapping = cmp.Or(c.Mapping, previous.Mapping)
 	return c
 }
 

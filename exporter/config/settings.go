@@ -352,7 +352,7 @@ var removedSettings = map[string]string{
 // flags with that prefix.
 var flagsOnly = []string{
 	"nats.*", "web.*", "receive.*", "prometheus.*", "storage.path", "debug.listen-address", "config.file", "log.format", "users.key-file",
-	"partition", "on-stream-mismatch",
+	"mapping.file", "partition", "on-stream-mismatch",
 }
 
 // flagFor returns the element of flagsOnly that a setting or section refers to, or "".

@@ -9,7 +9,12 @@ import (
 )
 
 // AllRejectedRemedy tells the user what to do if all events are rejected.
-const AllRejectedRemedy = "events must follow the schema in deploy/events/README.md; " + stream.BridgeAdvice
+func AllRejectedRemedy(hasMapping bool) string {
+	if hasMapping {
+		return "correct the mapping, as " + stream.MappingGuide + " describes"
+	}
+	return "events must follow the schema in deploy/events/README.md; " + stream.MappingAdvice
+}
 
 // maxRejectedInARow is the longest run of rejected messages that still passes for stray mistakes among valid events.
 // A receiver's report is one message, because valid events may have arrived between the rejections that it adds up.
@@ -51,5 +56,5 @@ func (e *Engine) warnIfAllRejected() {
 		return
 	}
 	e.rejectionRun.logged = true
-	e.log.Warn("all recent events were rejected; run bot-exporter check --nats to see why", "advice", AllRejectedRemedy)
+	e.log.Warn("all recent events were rejected; run bot-exporter check --nats to see why", "advice", AllRejectedRemedy(e.cfg.Mapping != nil))
 }

@@ -56,7 +56,7 @@ func TestEngineReportsThatAllEventsAreRejected(t *testing.T) {
 				r := run(t, testConfig(), b, store)
 				r.waitLive(uint64(len(c.messages)))
 				assert.Equal(t, want, r.Status().AllRejected)
-				assert.Equal(t, want, strings.Contains(r.log.String(), AllRejectedRemedy))
+				assert.Equal(t, want, strings.Contains(r.log.String(), AllRejectedRemedy(false)))
 				require.NoError(t, r.close())
 			}
 		})
@@ -71,5 +71,5 @@ func TestEachRunOfRejectionsIsLoggedOnce(t *testing.T) {
 		b.publish(m)
 		r.waitLive(m.Seq)
 	}
-	assert.Equal(t, 2, strings.Count(r.log.String(), AllRejectedRemedy))
+	assert.Equal(t, 2, strings.Count(r.log.String(), AllRejectedRemedy(false)))
 }

@@ -50,6 +50,7 @@ type Status struct {
 	ClockWarnings    []string         // a warning for each bot that sent implausible timestamps within the last hour
 	CheckpointFailed bool             // whether the last attempt to write a checkpoint failed
 	AllRejected      bool             // whether the engine has caught up and all recent events were invalid
+	HasMapping       bool             // whether a mapping translates the messages
 
 	stream          stream.Info
 	firstSeq        uint64 // the start of the stream when checkFilteredBatch last asked for it
@@ -152,6 +153,7 @@ func (e *Engine) statusLocked() Status {
 	s.Last = max(s.Last, s.Position.Seq)
 	s.CheckpointFailed = e.checkpointer.unsaved.Load()
 	s.AllRejected = s.CaughtUp && e.allRejected()
+	s.HasMapping = e.cfg.Mapping != nil
 	return s
 }
 

@@ -1,9 +1,8 @@
 package engine
 
 import (
-	"slices"
-
-	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -11,40 +10,42 @@ import (
 // batches.
 type decodedBatch struct {
 	stream.Batch
-	config  *event.Config
-	decoder *event.Decoder
-	results []decodeResult // one result per message; only applied is defined for a message whose Skip field is true
+	config  *config.Config
+	decoder *mapping.Decoder
+	decoded []decodedMessage // by index in Messages; it may end before Messages does
 }
 
-type decodeResult struct {
-	applied  stream.Applied   // without its Count
-	reject   *event.Reject    // nil for a valid event
-	misnamed []event.Misnamed // well-known wrong field names in the message
-	event    event.Event      // last, so that the small fields share a cache line
+type decodedMessage struct {
+	applied stream.Applied   // without its Count
+	results []mapping.Result // empty if the message's Skip field is true
 }
 
-func (b *decodedBatch) decode(cfg *event.Config) {
+// decode decodes the messages from the given index onward, and invalidates the results of earlier
+// messages. It stops early if a mapping yields so many events that they would need too much memory.
+func (b *decodedBatch) decode(cfg *config.Config, from int) {
 	if b.config != cfg {
 		b.config = cfg
-		b.decoder = event.NewDecoder(*cfg)
+		b.decoder = mapping.NewDecoder(cfg.Mapping, cfg.Events)
 	}
-	b.results = slices.Grow(b.results[:0], len(b.Messages))[:len(b.Messages)]
-	for i := range b.Messages {
+	b.decoder.Reset()
+	b.decoded = b.decoded[:from]
+	for i := from; i < len(b.Messages) && !b.decoder.IsFull(); i++ {
 		m := &b.Messages[i]
-		result := &b.results[i]
-		result.applied = stream.NewApplied(m, 0) // hashing here saves loading the whole payload into another CPU cache
-		if m.Skip {
-			continue
+		next := decodedMessage{applied: stream.NewApplied(m, 0)} // hashing here saves loading the whole payload into another CPU cache
+		if !m.Skip {
+			next.results = b.decoder.Decode(m)
 		}
-		result.reject = nil
-		if err := b.decoder.Decode(m.Header, m.Data, &result.event); err != nil {
-			result.reject = err.(*event.Reject) //nolint:errorlint,errcheck // Decode only returns *event.Reject
-		}
-		kind := result.event.Kind
-		if result.reject != nil {
-			kind = result.reject.Kind
-		}
-		clear(result.misnamed) // the keys refer to an earlier payload
-		result.misnamed = b.decoder.AppendMisnamed(result.misnamed[:0], kind)
+		b.decoded = append(b.decoded, next)
 	}
+}
+
+// message returns the decoded message with the given index. The caller must ask for the messages in order.
+func (b *decodedBatch) message(cfg *config.Config, i int) *decodedMessage {
+	for len(b.decoded) < i { // redelivered messages were skipped
+		b.decoded = append(b.decoded, decodedMessage{})
+	}
+	if settingsChanged := b.config != cfg; settingsChanged || i == len(b.decoded) {
+		b.decode(cfg, i)
+	}
+	return &b.decoded[i]
 }

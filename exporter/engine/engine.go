@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -37,7 +37,7 @@ type Engine struct {
 	loadErr          error      // why no checkpoint could be loaded; set to nil once the engine recounts the stream instead
 	freshStart       bool       // whether the engine started without a checkpoint
 
-	decoderConfig atomic.Pointer[event.Config] // a copy of e.active.Events that the decoding goroutine can read without the lock
+	decoderConfig atomic.Pointer[config.Config] // a copy of e.active that the decoding goroutine can read without the lock
 
 	mu              sync.Mutex    // guards the fields below; held while applying a batch or copying the state
 	active          config.Config // the settings in effect, which are initially the checkpoint's settings
@@ -130,7 +130,7 @@ func (e *Engine) restore() error {
 func (e *Engine) activate(c config.Config) {
 	e.active = c
 	e.fingerprint = c.Fingerprint()
-	e.decoderConfig.Store(&c.Events)
+	e.decoderConfig.Store(&c)
 }
 
 // applyBatch applies a batch of messages. It holds the lock throughout, so that the state and the
@@ -149,9 +149,6 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 		if e.settingsPending && e.behindWatermark() == 0 {
 			e.applyPendingSettings()
 		}
-		if decoderCfg := e.decoderConfig.Load(); b.config != decoderCfg { // the settings changed after the batch was decoded
-			b.decode(decoderCfg)
-		}
 		if m.Seq > e.digests.next { // the next state digest was due in a gap before this message, so compute it now
 			e.digests.compute(m.Seq-1, e.set, e.status.CaughtUp)
 		}
@@ -159,7 +156,7 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 			e.set.AddLost(lost)
 		}
 		e.noteDropped(min(m.Seq, e.status.firstSeq))
-		e.applyMessage(m, &b.results[i])
+		e.applyMessage(m, b.message(e.decoderConfig.Load(), i))
 		if m.Seq <= e.status.watermarkSeq {
 			e.status.LastScrapeTime = e.set.Clock()
 		}
@@ -176,31 +173,11 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 	e.metrics.batchDuration.Observe(time.Since(start).Seconds())
 }
 
-func (e *Engine) applyMessage(m *stream.Message, result *decodeResult) {
+func (e *Engine) applyMessage(m *stream.Message, decoded *decodedMessage) {
 	counted := false
-	if !m.Skip {
-		switch {
-		case result.reject != nil:
-			e.rejects.add(m, *result.reject, e.log)
-			e.rejectionRun.length++
-			e.mistakes.ObserveRejected(result.reject, result.misnamed, m.Time)
-		case result.event.IsTick():
-			e.traceSummaries.AddMessage(m.Header, m.Time)
-		default:
-			e.rejectionRun = rejectionRun{afterValid: true}
-			if e.partition != nil {
-				e.partition.check(m, &result.event)
-			}
-		}
-		if e.set.Clock() == 0 && e.status.stream.First > 1 {
-			e.recorder.StartsLate(m.Time)
-		}
-		counted = e.set.Apply(m.Time, &result.event, result.reject) == collectors.Counted
-		if counted {
-			e.mistakes.Observe(&result.event, result.misnamed, m.Time, &e.active.KPIs.Session)
-		}
-		if counted && mistakes.IsChatEvent(&result.event) {
-			e.traceSummaries.AddChatEvent(result.event.Bot)
+	for i := range decoded.results {
+		if e.applyEvent(m, &decoded.results[i]) == collectors.Counted {
+			counted = true
 		}
 	}
 	if !counted && e.behindWatermark() > 0 && m.Seq > e.status.watermarkSeq {
@@ -209,9 +186,38 @@ func (e *Engine) applyMessage(m *stream.Message, result *decodeResult) {
 		// more message.
 		e.requiredCount++
 	}
-	e.position.Applied = result.applied
+	e.position.Applied = decoded.applied
 	e.position.Count = e.applied.count + 1
 	e.applied.add(e.position.Applied)
+}
+
+// applyEvent applies one of the events of a message.
+func (e *Engine) applyEvent(m *stream.Message, result *mapping.Result) collectors.Disposition {
+	switch {
+	case result.Reject != nil:
+		e.rejects.add(m, *result.Reject, e.log)
+		e.rejectionRun.length++
+		e.mistakes.ObserveRejected(result.Reject, result.Misnamed, m.Time)
+	case result.Event.IsTick():
+		e.traceSummaries.AddMessage(m.Header, m.Time)
+	default:
+		e.rejectionRun = rejectionRun{afterValid: true}
+		if e.partition != nil {
+			e.partition.check(m, &result.Event)
+		}
+	}
+	if e.set.Clock() == 0 && e.status.stream.First > 1 {
+		e.recorder.StartsLate(m.Time)
+	}
+	disposition := e.set.Apply(m.Time, &result.Event, result.Reject)
+	if disposition != collectors.Counted {
+		return disposition
+	}
+	e.mistakes.Observe(&result.Event, result.Misnamed, m.Time, &e.active.KPIs.Session)
+	if mistakes.IsChatEvent(&result.Event) {
+		e.traceSummaries.AddChatEvent(result.Event.Bot)
+	}
+	return disposition
 }
 
 // Position returns the position of the last message applied.

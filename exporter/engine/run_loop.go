@@ -71,7 +71,7 @@ func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 	err = prefetch.Each(func(b *decodedBatch) (err error) {
 		b.Batch, err = e.source.Next(ctx)
 		if err == nil {
-			b.decode(e.decoderConfig.Load())
+			b.decode(e.decoderConfig.Load(), 0)
 		}
 		return err
 	}, func(b *decodedBatch) {

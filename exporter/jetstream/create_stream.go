@@ -19,6 +19,7 @@ func (s *Source) ensure(ctx context.Context) error {
 	settings := *s.opts.Create
 	settings.API = s.opts.API
 	settings.MaxEventSize = s.opts.MaxEventSize
+	settings.Foreign = s.opts.Foreign
 	created, err := EnsureStream(ctx, s.nc, settings)
 	if errors.Is(err, ErrFewServers) {
 		if s.fewServersSince.IsZero() {
@@ -31,9 +32,13 @@ func (s *Source) ensure(ctx context.Context) error {
 		settings.Replicas = 1
 		created, err = EnsureStream(ctx, s.nc, settings)
 	}
-	if errors.Is(err, &jetstream.APIError{ErrorCode: codeOverlap}) {
+	overlaps := errors.Is(err, &jetstream.APIError{ErrorCode: codeOverlap})
+	if overlaps && s.opts.Foreign {
+		return fmt.Errorf("%w; to read that stream, name it with --nats.stream", err)
+	}
+	if overlaps {
 		return fmt.Errorf("%w; if that stream already has events in the exporter's schema, read it with --nats.stream; %s",
-			err, stream.BridgeAdvice)
+			err, stream.MappingAdvice)
 	}
 	if err != nil || !created {
 		return err

@@ -77,14 +77,9 @@ func (s *Source) inspect(ctx context.Context, at stream.Position) (Report, error
 		}
 		current = s.latest.Load()
 	}
-	advice, err := Advise(&current.Config, s.opts.MaxEventSize)
+	advice, err := s.advise(&current.Config)
 	if err != nil {
 		return Report{}, err
-	}
-	if limit := s.nc.MaxPayload(); limit > 0 && limit < int64(s.opts.MaxEventSize) {
-		advice = append(advice, stream.Advice{Setting: "max_payload",
-			Reason: fmt.Sprintf("the NATS server rejects events larger than %d bytes, but events.max_bytes allows %d; "+
-				"raise max_payload on the server", limit, s.opts.MaxEventSize)})
 	}
 	r := Report{Advice: advice, ClockOffset: current.clockOffset, HasClockOffset: current.hasClock}
 	s.inspectOrigins(ctx, current, at, &r)
@@ -94,16 +89,32 @@ func (s *Source) inspect(ctx context.Context, at stream.Position) (Report, error
 		if len(all) > 0 {
 			stored = "only " + strings.Join(all, " ")
 		}
+		remedy := "correct --nats.subjects"
+		if !s.opts.Foreign {
+			remedy += ", or --nats.partition-prefix if you use partitions; " + stream.MappingAdvice
+		}
 		r.Advice = append(r.Advice, stream.Advice{Setting: stream.AdviceSubjects,
-			Reason: fmt.Sprintf("no events can arrive on %s because the stream stores %s; "+
-				"correct --nats.subjects, or --nats.partition-prefix if you use partitions",
-				strings.Join(unmatched, " "), stored)})
+			Reason: fmt.Sprintf("no events can arrive on %s because the stream stores %s; %s", strings.Join(unmatched, " "), stored, remedy)})
 	}
 	if before := s.config; before != nil {
 		r.Edits = Edits(before, &current.Config)
 	}
 	s.config = &current.Config
 	return r, nil
+}
+
+// advise returns warnings about the settings of the stream and the server.
+func (s *Source) advise(c *jetstream.StreamConfig) ([]stream.Advice, error) {
+	if s.opts.Foreign {
+		return adviseOnForeign(c), nil
+	}
+	advice, err := Advise(c, s.opts.MaxEventSize)
+	if limit := s.nc.MaxPayload(); limit > 0 && limit < int64(s.opts.MaxEventSize) {
+		advice = append(advice, stream.Advice{Setting: "max_payload",
+			Reason: fmt.Sprintf("the NATS server rejects events larger than %d bytes, but events.max_bytes allows %d; "+
+				"raise max_payload on the server", limit, s.opts.MaxEventSize)})
+	}
+	return advice, err
 }
 
 // Edits returns the settings that differ between two configurations, sorted by name.

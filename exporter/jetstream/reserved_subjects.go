@@ -1,6 +1,8 @@
 package jetstream
 
 import (
+	"cmp"
+
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -13,12 +15,23 @@ func AreReserved(subjects ...string) bool {
 	return len(subjects) > 0 && coversAll([]string{"bot.events.>", partition.DefaultPrefix + ".>"}, subjects)
 }
 
+// CapturesAPI reports whether a stream on the subjects would store the exporter's own requests to JetStream or their replies. Reading
+// such a stream would keep adding messages to it.
+func CapturesAPI(subjects []string, api API, inboxPrefix string) bool {
+	own := []string{api.subject(">"), cmp.Or(inboxPrefix, "_INBOX") + ".>"}
+	return len(unmatchedFilters(own, subjects)) < len(own)
+}
+
 // missingStreamAdvice suggests creating the stream only if that cannot disturb other applications.
-func missingStreamAdvice(subjects []string) string {
+func missingStreamAdvice(o *Options) string {
 	const otherDomain = "or set --nats.jetstream-domain if it is in another JetStream domain"
-	if AreReserved(subjects...) {
+	if o.Foreign {
+		return "name your bots' stream with --nats.stream, " + otherDomain + "; if your bots use core NATS, add --nats.create-stream " +
+			"and --nats.subjects"
+	}
+	if AreReserved(o.Subjects...) {
 		return "create the stream, for example with serve --nats.create-stream, " + otherDomain
 	}
 	return "name an existing stream with --nats.stream, " + otherDomain + "; a new stream would answer any requests on its " +
-		"subjects before your bots do, so " + stream.BridgeAdvice
+		"subjects before your bots do, so " + stream.MappingAdvice
 }

@@ -28,6 +28,9 @@ type Options struct {
 	API      API      // the JetStream API that serves the stream
 	Stream   string   // stream name; required
 	Subjects []string // subjects to read; empty means the whole stream
+	// Foreign means that the stream holds the bots' own messages, which a mapping translates. Such a stream is configured for its owner's
+	// needs, and its subjects may carry requests.
+	Foreign bool
 
 	StaleConsumer string // consumer that an earlier process may have left behind; the first Open deletes it
 	// OnCreateConsumer, if set, is called with each consumer's name before the consumer is created. The
@@ -141,7 +144,7 @@ func (s *Source) open(ctx context.Context, at stream.Position) (info stream.Info
 	}
 	verified, err := s.verify(ctx, at)
 	if errors.Is(err, stream.ErrNoStream) && at.Created.IsZero() && s.opts.Create == nil {
-		err = fmt.Errorf("%w; %s", err, missingStreamAdvice(s.opts.Subjects))
+		err = fmt.Errorf("%w; %s", err, missingStreamAdvice(&s.opts))
 	}
 	if errors.Is(err, stream.ErrNoStream) && !at.Created.IsZero() {
 		err = fmt.Errorf("%w, but the exporter has already counted it up to message %d; "+

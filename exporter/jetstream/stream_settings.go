@@ -39,6 +39,7 @@ type StreamSettings struct {
 	MaxEventSize    int           // maximum event size in bytes; raised to 64 KiB if smaller
 	DuplicateWindow time.Duration // how long the server deduplicates by Nats-Msg-Id; defaults to 2 minutes
 	Metadata        map[string]string
+	Foreign         bool // see Options.Foreign
 
 	// Fallbacks in case the server rejects the settings above.
 	FallbackMaxBytes int64    // used as MaxBytes if the account requires a size limit; 0 means no fallback
@@ -178,7 +179,7 @@ var ErrFewServers = errors.New("too few servers are available in the NATS cluste
 
 // Config converts the settings to a JetStream configuration, with defaults filled in.
 func (s StreamSettings) Config() jetstream.StreamConfig {
-	return jetstream.StreamConfig{
+	c := jetstream.StreamConfig{
 		Name:        s.Name,
 		Description: cmp.Or(s.Description, "events of bots"),
 		Subjects:    s.Subjects,
@@ -198,6 +199,15 @@ func (s StreamSettings) Config() jetstream.StreamConfig {
 
 		AllowAtomicPublish: true, // the receiver publishes events in batches
 	}
+	if s.Foreign {
+		c.Description = cmp.Or(s.Description, "copies of the bots' messages, for the bot exporter")
+		c.NoAck = true // A requester would take the acknowledgment for the bot's response.
+		c.AllowAtomicPublish = false
+		c.MaxMsgSize = -1 // The messages contain text, which their owner must also be able to delete.
+		c.DenyDelete = false
+		c.DenyPurge = false
+	}
+	return c
 }
 
 // compatClient is a JetStream client that can also create streams on NATS servers older than 2.12.

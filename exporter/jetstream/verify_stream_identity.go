@@ -33,11 +33,18 @@ func (s *Source) verify(ctx context.Context, at stream.Position) (*verifiedStrea
 	if err != nil {
 		return nil, err
 	}
+	if s.opts.Foreign {
+		if err := checkForeignRetention(&info.Config); err != nil {
+			return nil, err
+		}
+	}
 	v := &verifiedStream{StreamInfo: info, consumerFilter: consumerFilter(s.filter, &info.Config)}
 	if at.Created.IsZero() {
 		return v, nil
 	}
-	if was := canonical(at.Subjects); !sameFilter(was, s.filter, &info.Config) {
+	// A first start without the mapping may have matched no message. No totals depend on its filter.
+	adoptsMapping := s.opts.Foreign && at.Count == 0
+	if was := canonical(at.Subjects); !adoptsMapping && !sameFilter(was, s.filter, &info.Config) {
 		return nil, &stream.Mismatch{Field: "subjects", Want: subjectList(was), Have: subjectList(s.filter)}
 	}
 	switch {

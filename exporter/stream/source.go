@@ -82,9 +82,18 @@ type Advice struct {
 // that the stream does not store.
 const AdviceSubjects = "subjects"
 
-// BridgeAdvice tells users how to count the messages that their bots already publish.
-const BridgeAdvice = "if your bots use their own subjects or format, convert their messages with the bridge in " +
-	"deploy/bridges/nats/README.md"
+// The pages of the manual about counting the messages that bots already publish.
+const (
+	MappingGuide = "deploy/docs/how-to/read-your-own-json.md"
+	BridgeGuide  = "deploy/bridges/nats/README.md"
+)
+
+// MappingAdvice tells users how to count the messages that their bots already publish.
+const MappingAdvice = "if your bots use their own subjects or format, read their messages with --mapping.file, as " + MappingGuide +
+	" describes"
+
+// BridgeAdvice replaces MappingAdvice for partitions, which cannot use a mapping.
+const BridgeAdvice = "if your bots use their own subjects or format, convert their messages with the bridge in " + BridgeGuide
 
 // ErrNoStream means that the broker has no stream with the configured name.
 var ErrNoStream = fmt.Errorf("stream does not exist")

@@ -140,7 +140,7 @@ func ready(e Engine) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		status := e.Status()
 		if status.AllRejected {
-			w.Header().Set(WarningHeader, "all recent events were rejected: "+engine.AllRejectedRemedy)
+			w.Header().Set(WarningHeader, "all recent events were rejected: "+engine.AllRejectedRemedy(status.HasMapping))
 		}
 		if ok, why := status.Ready(); !ok {
 			http.Error(w, "not ready: "+why, http.StatusServiceUnavailable)

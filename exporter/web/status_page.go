@@ -96,7 +96,7 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 		defer kpis.release()
 		data := statusPageData{Status: kpis.status, Version: versionString(), Now: time.Now(), DoubleCountFix: mistakes.DoubleCountHint,
 			Mistakes: g.engine.EventMistakes(), HasReport: o.Report != nil, Dashboards: dashboards}
-		data.AllRejectedFix = engine.AllRejectedRemedy
+		data.AllRejectedFix = engine.AllRejectedRemedy(data.Status.HasMapping)
 		data.Receiver = o.Receiver
 		data.SendCommand = o.SendCommand
 		data.TypePrefix = cmp.Or(o.TypePrefix, event.DefaultTypePrefix)

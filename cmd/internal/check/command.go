@@ -39,6 +39,8 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		"contains OTLP traces, the command shows how each span is converted to events.\n\n"+
 		"If the file is a chat log (a table of messages), the command shows which column is used for what, and how many rows are "+
 		"skipped and why.\n\n"+
+		"With --mapping.file, the command tries the mapping on your bots' own messages. It shows an example of each event type, and the "+
+		"subjects that failed or yielded nothing.\n\n"+
 		"With --from, --to, --bot or --channel, only the matching events are reported. An event is always reported if it is too "+
 		"broken to tell whether it matches.\n\n"+
 		"For each service that sends traces, the command also shows the chats, users, messages, LLM calls and handovers that were "+
@@ -46,7 +48,8 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		"On a terminal, a repeated problem is printed only three times. To see every occurrence, redirect the output to a file or "+
 		"a pipe.\n\n"+
 		"Exits with 1 if any event is rejected or a chat log cannot be interpreted, and with 2 if the file cannot be read.")
-	settings := cli.AddSettingFlags(cmd)
+	settings := cli.AddStoredSettingFlags(cmd)
+	cmd.GetFlag("storage.path").NoEnvar() // Container images set the variable, which must not change what this command accepts.
 	broker := cli.AddNATSFlags(cmd)
 	flags := cli.AddAnalysisFlags(cmd, cli.AnalysisCommand{
 		File: cli.InputFileHelp + " The file may contain OTLP traces instead. Specify only one file.",
@@ -70,7 +73,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 	traceSettings := addTraceFlags(cmd)
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		cfg, err := settings.Config(std.Warn)
-		source, natsErr := broker.SourceOptions()
+		source, natsErr := broker.SourceOptionsFor(cfg)
 		file, fileErr := inputfile.New(flags, cfg, std, slog.New(slog.DiscardHandler))
 		explainer, traceErr := traceSettings(std.Warn)
 		err = errors.Join(err, natsErr, fileErr, traceErr)
@@ -93,7 +96,10 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		c.traces.Config = cfg.Events
 		c.sharedIDs.includeTest = cfg.KPIs.IncludeTest
 		c.explainEach = *explainEach
-		if *explainEach || *live {
+		if cfg.Mapping != nil {
+			c.trial = newMappingTrial(cfg.Mapping, cfg.Events)
+		}
+		if *explainEach || *live || c.trial != nil {
 			c.explainer = explain.New(cfg.KPIs)
 			c.seen = emptypanels.New()
 		}
@@ -130,6 +136,7 @@ type checker struct {
 	kpis                    collectors.Config
 	writeErr                error            // the first failure to write to out
 	table                   *chatlog.Summary // nil unless the input is a table of messages
+	trial                   *mappingTrial    // nil unless a mapping translates the input
 	plainTextErr            error            // explains a file that looks like plain text; nil once an event is valid
 
 	abbreviate bool // whether to print only the first few repetitions of each mistake; true on a terminal
@@ -197,6 +204,16 @@ func (c *checker) countHint(where position, hint lint.Finding) {
 
 // checkEvents checks the events of a file in the order in which they appear.
 func (c *checker) checkEvents(in io.Reader) error {
+	if c.trial != nil {
+		return eventfile.ReadForeign(in, func(line int, m *stream.Message) error {
+			where := position{Line: line}
+			if m.Subject != "" { // The nats CLI saves all messages on one line.
+				where = position{Sequence: m.Seq, Subject: m.Subject}
+			}
+			c.checkForeign(where, m)
+			return nil
+		})
+	}
 	var line, onLine int
 	numbersEvents := c.explainEach || c.json != nil
 	return eventfile.Read(in, func(m eventfile.Message) error {
@@ -230,6 +247,10 @@ func (c *checker) checkStream(ctx context.Context, connection jetstream.Config, 
 		if !c.explainEach || c.json != nil {
 			where.Subject = m.Subject
 		}
+		if c.trial != nil {
+			c.checkForeign(where, &m)
+			return
+		}
 		e, valid := c.checkMessage(where, eventfile.Message{Stored: m.Time, Header: m.Header, Payload: m.Data})
 		switch {
 		case !valid:
@@ -247,15 +268,21 @@ func (c *checker) checkStream(ctx context.Context, connection jetstream.Config, 
 // checkMessage prints the findings about a message, and returns its event.
 func (c *checker) checkMessage(where position, m eventfile.Message) (e event.Event, valid bool) {
 	e, findings := c.Message(where.String(), m.Header, m.Payload)
+	valid = c.checkEvent(where, m, &e, findings)
+	return e, valid
+}
+
+// checkEvent counts and prints the findings about the event in a message, and reports whether the event is valid.
+func (c *checker) checkEvent(where position, m eventfile.Message, e *event.Event, findings []lint.Finding) (valid bool) {
 	valid = !slices.ContainsFunc(findings, func(f lint.Finding) bool { return f.Reason != 0 })
 	if valid {
 		c.plainTextErr = nil
 	}
-	if valid && !c.filter.matches(&e, m.Stored) {
-		return e, valid
+	if valid && !c.filter.matches(e, m.Stored) {
+		return valid
 	}
 	if !valid && !c.filter.mayMatch(m) {
-		return e, valid
+		return valid
 	}
 	if len(findings) > 0 || !e.IsTick() {
 		c.events++
@@ -270,21 +297,21 @@ func (c *checker) checkMessage(where position, m eventfile.Message) (e event.Eve
 		}
 	}
 	if c.seen != nil && reject == nil {
-		c.seen.Add(&e)
-		c.seen.AddExplicitDefaults(&e, m.Payload)
+		c.seen.Add(e)
+		c.seen.AddExplicitDefaults(e, m.Payload)
 		if !e.IsTick() && !strings.HasPrefix(e.Source, mistakes.TraceSourcePrefix) {
 			c.directEvents = true
 		}
 	}
-	stored := c.clock.Stored(m, &e, reject)
+	stored := c.clock.Stored(m, e, reject)
 	if reject == nil {
-		for _, hint := range c.sharedIDs.check(&e, stored) {
+		for _, hint := range c.sharedIDs.check(e, stored) {
 			c.countHint(where, hint)
 			findings = append(findings, hint)
 		}
 	}
-	c.report(where, stored, &e, reject, findings)
-	return e, valid
+	c.report(where, stored, e, reject, findings)
+	return valid
 }
 
 // report prints the findings about an event and, with --explain, its effect.

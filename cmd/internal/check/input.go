@@ -23,6 +23,9 @@ func (c *checker) checkFile(ctx context.Context, file *inputfile.File, stderr io
 	if err := file.Open(ctx); err != nil {
 		return err
 	}
+	if file.Kind != inputfile.Events {
+		c.trial = nil
+	}
 	switch file.Kind {
 	case inputfile.Traces:
 		return c.checkTraces(file.Content())

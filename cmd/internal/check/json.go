@@ -60,6 +60,13 @@ type summaryJSON struct {
 	Outcomes    []string         `json:"outcomes"`
 	Problems    []string         `json:"problems"`
 	EmptyPanels []needJSON       `json:"empty_panels"`
+	Mapping     *mappingJSON     `json:"mapping,omitzero"`
+}
+
+type mappingJSON struct {
+	Messages int             `json:"messages"`
+	Types    []typeTally     `json:"types"`
+	Subjects []*subjectTally `json:"subjects"`
 }
 
 type totalsJSON struct {
@@ -169,6 +176,12 @@ func (c *checker) summaryJSON(failure error) summaryJSON {
 		s.Outcomes, s.Problems = c.explainer.Summary()
 	}
 	s.Problems = append(s.Problems, c.clock.Warnings()...)
+	if t := c.trial; t != nil {
+		s.Mapping = &mappingJSON{t.messages, t.types, t.sortedSubjects()}
+		if text := t.zoneWarning(); text != "" {
+			s.Problems = append(s.Problems, text)
+		}
+	}
 	for i := range c.services {
 		r := &c.services[i]
 		service := serviceJSON{

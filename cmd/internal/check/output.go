@@ -80,7 +80,7 @@ func (c *checker) warnIfAllRejected(w io.Writer) {
 	for _, reason := range slices.Sorted(maps.Keys(c.rejectedByReason)) {
 		reasons = append(reasons, fmt.Sprintf("%d %s", c.rejectedByReason[reason], reason))
 	}
-	fmt.Fprintf(w, "all events were rejected (%s): %s\n", strings.Join(reasons, ", "), engine.AllRejectedRemedy)
+	fmt.Fprintf(w, "all events were rejected (%s): %s\n", strings.Join(reasons, ", "), engine.AllRejectedRemedy(c.trial != nil))
 }
 
 // printTotals prints the warnings about the input as a whole, and a last line with the totals.
@@ -134,6 +134,9 @@ func (c *checker) printSummary() {
 		c.printEmptyPanels(c.seen.Missing())
 	default:
 		c.printTypesMissingFromTraces(c.seen.Missing())
+	}
+	if c.trial != nil {
+		c.printTrial()
 	}
 }
 
@@ -191,6 +194,9 @@ func (c *checker) printEmptyPanels(missing []emptypanels.Need) {
 		}
 		if n.Alternative != "" {
 			what += " or data." + n.Alternative
+		}
+		if c.trial != nil {
+			what = c.trial.wording.Replace(what)
 		}
 		var boards []string
 		for _, b := range n.Dashboards {

@@ -39,3 +39,11 @@ func IgnoreCanceled(ctx context.Context, err error) error {
 	}
 	return err
 }
+
+// TrackSet returns a function that reports whether the user has set a flag, either on the command
+// line or with its environment variable.
+func TrackSet(flag *kingpin.FlagClause) func() bool {
+	var onCommandLine bool
+	flag.IsSetByUser(&onCommandLine)
+	return func() bool { return onCommandLine || flag.HasEnvarValue() }
+}

@@ -9,7 +9,9 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // SettingFlags are --config.file and the flags that set individual settings.
@@ -19,6 +21,7 @@ type SettingFlags struct {
 	// storagePath is the value of --storage.path, or nil if the command lacks that flag. If a path
 	// is given, settings are also read from its newest checkpoint.
 	storagePath *string
+	mappingFile string
 }
 
 // AddConfigFlag adds --config.file.
@@ -37,15 +40,22 @@ func AddSettingFlags(c FlagSet) *SettingFlags {
 	}
 }
 
-// AddStoredSettingFlags is like [AddSettingFlags], but also adds --storage.path. With that flag, a
-// command uses the settings stored in an exporter's checkpoint, so that it produces the same
-// metrics as the exporter.
+// AddStoredSettingFlags is like [AddSettingFlags], but also adds --mapping.file and --storage.path.
+// With the latter, a command uses the settings stored in an exporter's checkpoint, so that it produces
+// the same metrics as the exporter.
 func AddStoredSettingFlags(c FlagSet) *SettingFlags {
 	f := AddSettingFlags(c)
+	f.AddMappingFlag(c)
 	f.storagePath = c.Flag("storage.path",
 		"Data directory of an exporter. If set, events are counted with the settings stored in the exporter's newest checkpoint. Flags "+
 			"and the configuration file override the stored settings.").PlaceHolder("DIR").String()
 	return f
+}
+
+// AddMappingFlag adds --mapping.file.
+func (f *SettingFlags) AddMappingFlag(c FlagSet) {
+	c.Flag("mapping.file", "File with a jq program that translates your bots' own JSON messages into events. See "+stream.MappingGuide+".").
+		PlaceHolder("FILE").StringVar(&f.mappingFile)
 }
 
 // StoragePath returns the value of --storage.path, which [AddStoredSettingFlags] must have added.
@@ -76,6 +86,12 @@ func (f *SettingFlags) Config(warn WarnFunc) (config.Config, error) {
 			warn(*f.File + ": " + text)
 		}
 		if err != nil {
+			return cfg, err
+		}
+	}
+	if f.mappingFile != "" {
+		var err error
+		if cfg.Mapping, err = mapping.Load(f.mappingFile); err != nil {
 			return cfg, err
 		}
 	}

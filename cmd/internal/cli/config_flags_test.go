@@ -33,13 +33,13 @@ func TestFileOverridesFlagsWhichOverrideDefaults(t *testing.T) {
 	assert.Equal(t, 30*time.Minute, cfg.CheckpointInterval)
 	assert.Regexp(t, `^bot-exporter: warning: c.yml: line 2: feedback.window has the value 5ms.*\n$`, stderr.String())
 	assert.Equal(t, []string{"--time.zone=Asia/Tokyo", "--config.file=" + dir + "/c.yml"}, f.SuggestedFlags(cfg))
-	assert.Empty(t, f.SuggestedStoragePath())
+	assert.Empty(t, f.SuggestedStoragePath(config.Defaults()))
 
 	f = parse(t, AddStoredSettingFlags)
 	cfg, err = f.Config(nil)
 	require.NoError(t, err)
 	assert.Empty(t, f.SuggestedFlags(cfg))
-	assert.Empty(t, f.SuggestedStoragePath())
+	assert.Empty(t, f.SuggestedStoragePath(config.Defaults()))
 
 	_, err = parse(t, AddSettingFlags, "--time.zone=Mars").Config(nil)
 	require.ErrorContains(t, err, "--time.zone")
@@ -51,7 +51,7 @@ func TestStoredSettingsComeFromTheNewestCheckpoint(t *testing.T) {
 	suggestion := []string{"--storage.path=" + enterTempDir(t) + "/data"}
 	f := parse(t, AddStoredSettingFlags, "--storage.path=data")
 	assert.Equal(t, "data", f.StoragePath())
-	assert.Equal(t, suggestion, f.SuggestedStoragePath())
+	assert.Equal(t, suggestion, f.SuggestedStoragePath(config.Defaults()))
 	_, err := f.Config(nil)
 	require.ErrorIs(t, err, fs.ErrNotExist)
 	store, err := storage.Open(storage.Config{Dir: "data/checkpoints"})
@@ -65,7 +65,7 @@ func TestStoredSettingsComeFromTheNewestCheckpoint(t *testing.T) {
 	t.Setenv("BOT_EXPORTER_STORAGE_PATH", "data")
 	_, err = f.Config(nil)
 	require.NoError(t, err, "container images set the variable even if there is no state")
-	assert.Empty(t, f.SuggestedStoragePath())
+	assert.Empty(t, f.SuggestedStoragePath(config.Defaults()))
 
 	for zone, legacyFlags := range map[string][]string{"Asia/Tokyo": nil, "Europe/Rome": suggestion} {
 		stored := config.Defaults().WithLegacyDefaults(legacyFlags != nil)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/common/model"
 
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 )
 
@@ -14,10 +15,14 @@ import (
 type NATSFlags struct {
 	connection jetstream.Config
 	source     jetstream.Options
+
+	subjectsAreSet func() bool
 }
 
 // DefaultStream is the default name of the event stream.
 const DefaultStream = "BOT_EVENTS"
+
+const defaultSubjects = "bot.events.>"
 
 // AddNATSFlags adds the flags for the NATS connection and the event stream.
 func AddNATSFlags(c FlagSet) *NATSFlags {
@@ -25,8 +30,10 @@ func AddNATSFlags(c FlagSet) *NATSFlags {
 	c.Flag("nats.url", "URL of the NATS server. For a cluster, separate the URLs with commas or repeat the flag.").Default(DefaultServer).
 		StringsVar(&f.connection.URLs)
 	c.Flag("nats.stream", "Name of the JetStream stream that stores the events.").Default(DefaultStream).StringVar(&f.source.Stream)
-	c.Flag("nats.subjects", "NATS subjects of the events in the stream. Separate several subjects with commas or repeat the flag.").
-		Default("bot.events.>").StringsVar(&f.source.Subjects)
+	subjects := c.Flag("nats.subjects", "NATS subjects of the events in the stream. Separate several subjects with commas or repeat the "+
+		"flag. With --mapping.file, the default is the whole stream.")
+	f.subjectsAreSet = TrackSet(subjects)
+	subjects.Default(defaultSubjects).StringsVar(&f.source.Subjects)
 	c.Flag("nats.jetstream-domain", "JetStream domain of the stream. Defaults to the domain of the server that you connect to. If you "+
 		"connect to a leaf node and the stream is on the hub, you "+
 		"may need to set the hub's domain.").PlaceHolder("DOMAIN").StringVar(&f.source.API.Domain)
@@ -64,6 +71,16 @@ func (f *NATSFlags) SourceOptions() (jetstream.Options, error) {
 	o := f.source
 	o.Subjects = SplitList(o.Subjects)
 	err := o.Check()
+	return o, err
+}
+
+// SourceOptionsFor is like SourceOptions, for a command that can read the stream with a mapping.
+func (f *NATSFlags) SourceOptionsFor(cfg config.Config) (jetstream.Options, error) {
+	o, err := f.SourceOptions()
+	o.Foreign = cfg.Mapping != nil
+	if o.Foreign && !f.subjectsAreSet() {
+		o.Subjects = nil
+	}
 	return o, err
 }
 

@@ -22,10 +22,14 @@ const (
 // values are omitted. Paths of credential files are included even though the reader may have no
 // access to them, to show that credentials are needed.
 func ConnectionFlags(conn jetstream.Config, source jetstream.Options) (flags []string) {
+	impliedSubjects := defaultSubjects
+	if source.Foreign {
+		impliedSubjects = ""
+	}
 	for _, f := range []struct{ name, value, defaultValue string }{
 		{"nats.url", strings.Join(conn.URLs, ","), DefaultServer},
 		{"nats.stream", source.Stream, DefaultStream},
-		{"nats.subjects", strings.Join(source.Subjects, ","), "bot.events.>"},
+		{"nats.subjects", strings.Join(source.Subjects, ","), impliedSubjects},
 		{"nats.jetstream-domain", source.API.Domain, ""},
 		{"nats.jetstream-prefix", source.API.Prefix, ""},
 		{"nats.inbox-prefix", cmp.Or(conn.InboxPrefix, defaultInboxPrefix), defaultInboxPrefix},
@@ -63,13 +67,25 @@ func (f *SettingFlags) SuggestedFlags(cfg config.Config) (flags []string) {
 	if *f.File != "" {
 		flags = append(flags, "--config.file="+ShellQuote(absolutePath(*f.File)))
 	}
-	return flags
+	return append(flags, f.SuggestedMapping(cfg)...)
+}
+
+// SuggestedMapping returns the shell-quoted flag that gives another command the mapping of cfg, if there is one.
+func (f *SettingFlags) SuggestedMapping(cfg config.Config) []string {
+	switch {
+	case cfg.Mapping == nil:
+		return nil
+	case f.mappingFile == "": // Only the checkpoint has the program.
+		return StoragePathFlag(*f.storagePath)
+	}
+	return []string{"--mapping.file=" + ShellQuote(absolutePath(f.mappingFile))}
 }
 
 // SuggestedStoragePath returns the shell-quoted --storage.path if the user has passed that flag to
-// read an exporter's stored settings.
-func (f *SettingFlags) SuggestedStoragePath() []string {
-	if f.storagePath == nil || *f.storagePath == "" || Inherited("BOT_EXPORTER_STORAGE_PATH", *f.storagePath) {
+// read an exporter's stored settings, unless SuggestedFlags includes it.
+func (f *SettingFlags) SuggestedStoragePath(cfg config.Config) []string {
+	inheritsMapping := cfg.Mapping != nil && f.mappingFile == ""
+	if inheritsMapping || f.storagePath == nil || *f.storagePath == "" || Inherited("BOT_EXPORTER_STORAGE_PATH", *f.storagePath) {
 		return nil
 	}
 	return StoragePathFlag(*f.storagePath)

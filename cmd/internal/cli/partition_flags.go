@@ -1,10 +1,12 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // PartitionFlags select the partition of the events to read.
@@ -36,6 +38,9 @@ func AddPartitionPrefixFlag(c FlagSet) *string {
 func (f *PartitionFlags) Apply(source *jetstream.Options) (p partition.Partition, mappings map[string]string, err error) {
 	if *f.partition == "" {
 		return p, nil, nil
+	}
+	if source.Foreign {
+		return p, nil, errors.New("--partition cannot be combined with --mapping.file; for partitions, use the bridge in " + stream.BridgeGuide)
 	}
 	if p, err = partition.Parse(*f.partition, *f.prefix); err != nil {
 		return p, nil, fmt.Errorf("--partition: %w", err)

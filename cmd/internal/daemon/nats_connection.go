@@ -72,7 +72,10 @@ func (d *daemon) newSource(nc *nats.Conn, eng *engine.Engine, store *storage.Sto
 
 // manageStreamLimits applies the limits from the flags to an embedded stream, and watches its storage.
 func (d *daemon) manageStreamLimits(ctx context.Context, background *tasks, nc *nats.Conn, eng *engine.Engine) {
-	if d.broker == nil {
+	if d.broker != nil {
+		background.Go(func() { d.logStorageProblems(ctx, d.broker.Usage) })
+	}
+	if d.broker == nil || d.source.Foreign {
 		background.Go(func() { d.warnAboutIgnoredLimits(ctx, nc) })
 		return
 	}
@@ -80,7 +83,6 @@ func (d *daemon) manageStreamLimits(ctx context.Context, background *tasks, nc *
 	saved := eng.Position()
 	limits.apply(ctx, saved)
 	background.Go(func() { limits.retry(ctx, eng, saved) })
-	background.Go(func() { d.logStorageProblems(ctx, d.broker.Usage) })
 }
 
 // addNoServerHint adds advice on starting a NATS server if err means that none is running at the

@@ -44,7 +44,7 @@ func (d *daemon) newStreamReader(eng *engine.Engine) *streamReader {
 	// and consumer, and a report must never create the stream.
 	s := &streamReader{
 		engine: eng, nats: d.nats, maxMessages: maxReportMessages,
-		source: jetstream.Options{API: d.source.API, Stream: d.source.Stream, Subjects: d.source.Subjects},
+		source: jetstream.Options{API: d.source.API, Stream: d.source.Stream, Subjects: d.source.Subjects, Foreign: d.source.Foreign},
 	}
 	s.nats.Name = "bot-exporter /report"
 	s.nats.Logger = nil

@@ -17,6 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
@@ -52,24 +53,26 @@ type serveFlags struct {
 
 func addServeFlags(c cli.FlagSet) *serveFlags {
 	f := &serveFlags{settings: cli.AddSettingFlags(c), logs: cli.AddLogFlags(c, "info"), broker: cli.AddNATSFlags(c)}
+	f.settings.AddMappingFlag(c)
 	f.settings.AddRuntimeFlags(c, f.logs)
 	f.partition = cli.AddPartitionFlags(c)
-	f.create = c.Flag("nats.create-stream", "Create the stream with the recommended settings if it does not exist. Use this "+
-		"flag only for subjects that are reserved for the exporter, such as the default bot.events.>. On request-reply subjects, a "+
-		"stream answers before your bots do, until you delete it with \"nats stream rm STREAM\".").Bool()
+	f.create = c.Flag("nats.create-stream", "Create the stream with the recommended settings if it does not exist. Without "+
+		"--mapping.file, use this flag only for subjects that are reserved for the exporter, such as the default bot.events.>. On "+
+		"request-reply subjects, such a stream answers before your bots do, until you delete it with \"nats stream rm STREAM\".").Bool()
 	f.replicas = c.Flag("nats.create-replicas", "Number of replicas for a stream that --nats.create-stream creates: 1 to 5, or auto. "+
 		"With auto, the stream gets 3 replicas in a cluster of three "+
 		"or more servers, and 1 otherwise.").Default("auto").Enum("auto", "1", "2", "3", "4", "5")
 	maxBytes := c.Flag("nats.create-max-bytes", maxBytesHelp)
-	f.maxBytesIsSet = trackSet(maxBytes)
+	f.maxBytesIsSet = cli.TrackSet(maxBytes)
 	size := maxBytes.Default("0").Bytes()
 	f.maxBytes = func() int64 { return max(int64(*size), 0) }
 	f.maxAge = cli.AddMaxAgeFlag(c, maxAgeHelp)
 	tick := c.Flag("nats.tick", "How often to publish a tick to the stream, such as 1m. A tick is an empty message that advances the "+
 		"exporter's clock, so that chats time out and days end even if no events arrive. 0s disables ticks. The default applies "+
 		"to an external server. With --nats.embedded and without this flag, a tick is published after every minute without events. "+
-		"Subscribers of --nats.subjects receive the ticks too, so enable ticks only on subjects that are reserved for the exporter.")
-	f.tickIsSet = trackSet(tick)
+		"Subscribers of --nats.subjects receive the ticks too, so enable ticks only on subjects that are reserved for the exporter. "+
+		"With --mapping.file, the exporter publishes no ticks.")
+	f.tickIsSet = cli.TrackSet(tick)
 	f.tick = tick.Default("0s").PlaceHolder("DURATION").Duration()
 	f.embedded = c.Flag("nats.embedded", "Run a NATS server with JetStream in this process instead of connecting to an external server.").
 		Bool()
@@ -102,19 +105,12 @@ func addServeFlags(c cli.FlagSet) *serveFlags {
 	return f
 }
 
-// trackSet returns a function that reports whether the user has set a flag, either on the command
-// line or with its environment variable.
-func trackSet(flag *kingpin.FlagClause) func() bool {
-	var onCommandLine bool
-	flag.IsSetByUser(&onCommandLine)
-	return func() bool { return onCommandLine || flag.HasEnvarValue() }
-}
-
 // ServeCommand registers the serve command, which consumes the event stream and serves the metrics.
 func ServeCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("serve", "Run the exporter (default).\n\n"+
 		"The exporter reads events from a NATS JetStream stream, counts each event exactly once, and serves the metrics at "+
 		"/metrics. It regularly saves its state to the data directory, so that it can resume after a restart.\n\n"+
+		"If your bots publish their own JSON, name their stream with --nats.stream, and translate the messages with --mapping.file.\n\n"+
 		"If you do not have a NATS server, use --nats.embedded. Add --receive to accept events over HTTP as well.").Default()
 	flags := addServeFlags(cmd)
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
@@ -129,10 +125,6 @@ func ServeCommand(app *kingpin.Application) (string, cli.Command) {
 // newDaemon builds a daemon from the flags. An error means that the flags or the configuration are
 // invalid.
 func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
-	source, err := f.broker.SourceOptions()
-	if err != nil {
-		return nil, err
-	}
 	*f.web.WebListenAddresses = cli.SplitList(*f.web.WebListenAddresses)
 	if err := checkListeners(*f.web.WebListenAddresses, *f.address, *f.debug); err != nil {
 		return nil, err
@@ -144,14 +136,8 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 		return nil, errors.New("--web.grafana-url must be an http:// or https:// URL with a host; it must not contain credentials, " +
 			"because the status page shows the URL")
 	}
-	// Remember the subject that bots publish to, because the next line replaces source.Subjects
-	// with the partition's subjects.
-	published := source.Subjects[0]
-	part, mappings, err := f.partition.Apply(&source)
-	if err != nil {
-		return nil, err
-	}
 	log := f.logs.NewLogger(std.Err)
+	var part partition.Partition
 	read := func() (config.Config, error) {
 		cfg, err := f.settings.Config(log.WarnConfig)
 		cfg.OnMismatch = config.Policy(*f.mismatch)
@@ -162,6 +148,18 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 	if err != nil {
 		return nil, err
 	}
+	source, err := f.broker.SourceOptionsFor(cfg)
+	if err != nil {
+		return nil, err
+	}
+	// Remember the subjects that bots publish to, because the next line replaces source.Subjects
+	// with the partition's subjects.
+	published := source.Subjects
+	part, mappings, err := f.partition.Apply(&source)
+	if err != nil {
+		return nil, err
+	}
+	cfg.Partition = part
 	log.ApplyConfig(cfg)
 	f.settings.WarnIfTZIgnored(cfg, log.WarnConfig)
 	d := &daemon{
@@ -198,12 +196,17 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 		// new stream.
 		d.source.Recreate = cfg.OnMismatch == config.Rebase || cfg.OnMismatch == config.Reset
 	}
+	if source.Foreign {
+		if err := f.adaptToMapping(d); err != nil {
+			return nil, err
+		}
+	}
 	if *f.enableReceiver {
 		if !*f.embedded {
 			return nil, errors.New("--receive requires --nats.embedded; if you use an external NATS server, run bot-exporter receive as a " +
 				"separate process")
 		}
-		if d.subjectPrefix, err = subjectPrefix(published); err != nil {
+		if d.subjectPrefix, err = subjectPrefix(published[0]); err != nil {
 			return nil, err
 		}
 		if err := f.receiver.listen(); err != nil {

@@ -19,7 +19,7 @@ func (d *daemon) warnAboutCapturedSubjects() {
 	}
 	d.log.Warn("created a stream on subjects that other applications may use; it stores their messages, and answers their requests "+
 		"before your bots do, even after the exporter has stopped",
-		"subjects", d.source.Subjects, "undo", removeStreamCommand(d.source), "advice", stream.BridgeAdvice)
+		"subjects", d.source.Subjects, "undo", removeStreamCommand(d.source), "advice", stream.MappingAdvice)
 }
 
 func removeStreamCommand(source jetstream.Options) string {
@@ -37,6 +37,6 @@ func (d *daemon) warnAboutSharedTickSubject() {
 	subject := jetstream.TickSubject(d.source.Subjects)
 	if d.tick > 0 && d.mayShare(subject) {
 		d.log.Warn("publishing ticks to a subject that other applications may use; if they cannot skip empty messages, remove --nats.tick",
-			"subject", subject, "advice", stream.BridgeAdvice)
+			"subject", subject, "advice", stream.MappingAdvice)
 	}
 }

@@ -77,9 +77,13 @@ func maxBytesLimit(streamName string, maxBytes int64) streamLimit {
 	}
 }
 
-// warnAboutIgnoredLimits logs how to change an existing stream on an external server whose limits
-// differ from the flags. The exporter does not change such a stream, because it may have other users.
+// warnAboutIgnoredLimits logs how to change an existing stream whose limits differ from the flags. The
+// exporter changes neither an external stream nor one that it reads with a mapping, because it may have other users.
 func (d *daemon) warnAboutIgnoredLimits(ctx context.Context, nc *nats.Conn) {
+	unchanged := "a stream on an external NATS server"
+	if d.source.Foreign {
+		unchanged = "an existing stream if --mapping.file is set"
+	}
 	for _, l := range d.limits {
 		r, err := jetstream.LookUpRetention(ctx, nc, d.source.API, d.source.Stream)
 		if errors.Is(err, stream.ErrNoStream) || ctx.Err() != nil {
@@ -90,7 +94,7 @@ func (d *daemon) warnAboutIgnoredLimits(ctx context.Context, nc *nats.Conn) {
 			continue
 		}
 		if _, differs := l.current(r); differs {
-			d.log.Warn(l.flag+" does not change a stream on an external NATS server", "advice", l.advice(r))
+			d.log.Warn(l.flag+" does not change "+unchanged, "advice", l.advice(r))
 		}
 	}
 }

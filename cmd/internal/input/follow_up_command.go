@@ -26,10 +26,10 @@ func (f *Flags) NewFollowUp(in *Events, read ReadResult) FollowUp {
 	next.Segment = f.Segment
 	next.Check = in.checkAllCommand(read.StreamSize)
 	if in.File == nil {
-		source, _ := f.broker.SourceOptions() // NewEvents has reported the error
+		source, _ := f.broker.SourceOptionsFor(in.Config) // NewEvents has reported the error
 		next.Flags = append(next.Flags, cli.ConnectionFlags(cli.WithAbsolutePaths(in.NATS), source)...)
 	}
-	next.Flags = slices.Concat(next.Flags, f.partition.SuggestedFlags(), f.Settings.SuggestedStoragePath())
+	next.Flags = slices.Concat(next.Flags, f.partition.SuggestedFlags(), f.Settings.SuggestedStoragePath(in.Config))
 	if span, err := ParseTimeRange("", "to", f.To, in.Config.KPIs.Session.Location); err == nil && f.To != "" {
 		next.Flags = append([]string{TimeFlag("to", span.To)}, next.Flags...)
 	}

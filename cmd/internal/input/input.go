@@ -49,7 +49,8 @@ type Events struct {
 	File   *inputfile.File // if nil, the stream is read
 	Budget uint64          // size of the largest stream that the why and verdict commands read whole
 	// check is the command line that validates the same input. It is empty if the exporter itself reads the stream.
-	check string
+	check        string
+	mappingFlags []string // see cli.SettingFlags.SuggestedMapping
 
 	warnedOfLegacy bool
 }
@@ -61,11 +62,12 @@ func (f *Flags) NewEvents(std cli.Stdio, name string) (*Events, error) {
 	var errs [4]error
 	in.Config, errs[0] = f.Settings.Config(in.Log.WarnConfig)
 	f.Settings.WarnIfTZIgnored(in.Config, in.Log.WarnConfig)
-	in.Stream, errs[1] = f.broker.SourceOptions()
+	in.Stream, errs[1] = f.broker.SourceOptionsFor(in.Config)
 	in.Config.Partition, _, errs[2] = f.partition.Apply(&in.Stream)
 	in.File, errs[3] = inputfile.New(f.AnalysisFlags, in.Config, std, in.Log.Logger)
 	in.NATS = f.broker.ConnectionConfig(name, nil) // No logger is needed, because count.Stream reports connection problems.
 	in.check = f.checkCommand(in)
+	in.mappingFlags = f.Settings.SuggestedMapping(in.Config)
 	return in, errors.Join(errs[:]...)
 }
 

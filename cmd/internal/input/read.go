@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -66,7 +68,7 @@ func (in *Events) readFile(ctx context.Context, set *collectors.Set) (ReadResult
 		in.Log.Warn("event file has problems with times or order", "details", text)
 	}
 	if err == nil {
-		err = CheckHasEvents(in.File, counted, set)
+		err = CheckHasEvents(in.File, in.mappingFlags, counted, set)
 	}
 	if err == nil && set.Clock() == 0 {
 		err = fmt.Errorf(`no event in %s has a time; set the "time" attribute on every event`, inputfile.DisplayName(in.File.Name))
@@ -140,15 +142,17 @@ func allRejected(set *collectors.Set) bool {
 	return sumCounter(set, collectors.Events) == 0 && sumCounter(set, collectors.EventsRejected) > 0
 }
 
-// CheckHasEvents returns an error if a file has no events or if all of them were rejected.
-func CheckHasEvents(file *inputfile.File, read count.Result, set *collectors.Set) error {
+// CheckHasEvents returns an error if a file has no events or if all of them were rejected. The suggested command gets
+// the given flags.
+func CheckHasEvents(file *inputfile.File, checkFlags []string, read count.Result, set *collectors.Set) error {
 	switch {
 	case read.Messages == 0:
 		return fmt.Errorf("%s contains no events", inputfile.DisplayName(file.Name))
 	case allRejected(set):
+		args := append(slices.Clip(checkFlags), cli.ShellQuote(file.Name))
 		return cmp.Or(file.PlainTextError(),
 			fmt.Errorf(`%s has no valid events (%d rejected); to see why, run "bot-exporter check --explain %s"`,
-				inputfile.DisplayName(file.Name), read.Messages, cli.ShellQuote(file.Name)))
+				inputfile.DisplayName(file.Name), read.Messages, strings.Join(args, " ")))
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"log/slog"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/alecthomas/kingpin/v2"
@@ -85,10 +86,11 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		}
 		var noEventsErr error
 		if result.Messages > 0 { // An empty file is not an error, because a day may have no events.
-			noEventsErr = input.CheckHasEvents(file, result, set)
+			noEventsErr = input.CheckHasEvents(file, settings.SuggestedMapping(cfg), result, set)
 		}
 		if rejected > 0 && noEventsErr == nil {
-			fmt.Fprintln(std.Err, `To see which events were rejected and why, run "bot-exporter check" on the file.`)
+			check := strings.Join(append([]string{"bot-exporter check"}, settings.SuggestedMapping(cfg)...), " ")
+			fmt.Fprintf(std.Err, "To see which events were rejected and why, run \"%s\" on the file.\n", check)
 		}
 		for _, text := range result.Warnings {
 			fmt.Fprintln(std.Err, text)

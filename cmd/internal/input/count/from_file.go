@@ -13,6 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 )
 
 // Result summarizes the messages that File read.
@@ -56,7 +57,10 @@ func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, ord
 	result := Result{Rejected: map[event.Reason]uint64{}, Dated: DatedRejections{}}
 	var applied sequence
 	apply := func(stored int64, e *event.Event, reject *event.Reject) {
-		result.Messages++
+		isIgnored := cfg.Mapping != nil && reject == nil && e.IsTick()
+		if !isIgnored {
+			result.Messages++
+		}
 		if reject != nil {
 			result.Rejected[reject.Reason]++
 		} else {
@@ -65,16 +69,22 @@ func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, ord
 		set.Apply(stored, e, reject)
 	}
 	var clock eventfile.Clock
+	decode := func(f func(*eventfile.Decoded) error) error {
+		if cfg.Mapping != nil {
+			return eventfile.DecodeMapped(in, mapping.NewDecoder(cfg.Mapping, cfg.Events), &clock, f)
+		}
+		return eventfile.Decode(in, event.NewDecoder(cfg.Events), &clock, f)
+	}
 	var err error
 	if order == FileOrder {
-		err = eventfile.Decode(in, event.NewDecoder(cfg.Events), &clock, func(m *eventfile.Decoded) error {
+		err = decode(func(m *eventfile.Decoded) error {
 			result.Dated.addFromFile(m)
 			apply(m.Stored, &m.Event, m.Reject)
 			return nil
 		})
 	} else {
 		sorter := eventSorter{cfg: cfg.Events}
-		order, err = applySorted(ctx, &sorter, in, &clock, result.Dated, apply)
+		order, err = applySorted(ctx, &sorter, decode, result.Dated, apply)
 		result.TempFileErr = sorter.tempFileErr
 	}
 	if err != nil {
@@ -89,12 +99,12 @@ func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, ord
 }
 
 // applySorted implements TimeOrder, and returns the order that it has used.
-func applySorted(ctx context.Context, s *eventSorter, in io.Reader, clock *eventfile.Clock, dated DatedRejections,
+func applySorted(ctx context.Context, s *eventSorter, decode func(func(*eventfile.Decoded) error) error, dated DatedRejections,
 	apply applyFunc) (order Order, err error) {
 	defer cli.JoinError(&err, s.sorter.Close)
 	order = TimeOrder
 	seenValid := false
-	err = eventfile.Decode(in, event.NewDecoder(s.cfg), clock, func(m *eventfile.Decoded) error {
+	err = decode(func(m *eventfile.Decoded) error {
 		dated.addFromFile(m)
 		if !seenValid && m.Reject == nil {
 			seenValid = true

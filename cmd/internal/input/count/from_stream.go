@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -54,7 +54,7 @@ func (e *TooLargeError) Error() string {
 // ignores messages that are stored after it first opens the stream.
 func Stream(ctx context.Context, cfg config.Config, set *collectors.Set, source stream.Source, log *slog.Logger,
 	o StreamOptions) (StreamResult, error) {
-	s := &streamReader{StreamOptions: o, set: set, decoder: event.NewDecoder(cfg.Events), source: source}
+	s := &streamReader{StreamOptions: o, set: set, decoder: mapping.NewDecoder(cfg.Mapping, cfg.Events), source: source}
 	defer func() {
 		if err := source.Close(); err != nil {
 			log.Warn("failed to close the stream reader", "err", err)
@@ -100,7 +100,7 @@ func Stream(ctx context.Context, cfg config.Config, set *collectors.Set, source 
 type streamReader struct {
 	StreamOptions
 	set      *collectors.Set
-	decoder  *event.Decoder
+	decoder  *mapping.Decoder
 	source   stream.Source
 	position stream.Position
 	result   StreamResult
@@ -145,7 +145,6 @@ func (s *streamReader) applyMessages(ctx context.Context, info stream.Info) erro
 	if info.Pending == 0 {
 		return nil
 	}
-	var e event.Event
 	for s.position.Seq < s.last {
 		b, err := s.next(ctx)
 		if err != nil {
@@ -162,14 +161,7 @@ func (s *streamReader) applyMessages(ctx context.Context, info stream.Info) erro
 			}
 			s.countLost(m.Seq-s.position.Seq-1, info)
 			if !m.Skip {
-				var reject *event.Reject
-				if err := s.decoder.Decode(m.Header, m.Data, &e); err != nil && !errors.As(err, &reject) {
-					return fmt.Errorf("BUG: %w", err)
-				}
-				s.set.Apply(m.Time, &e, reject)
-				if reject != nil {
-					s.result.Dated.add(s.set.Clock(), reject)
-				}
+				s.apply(m)
 			}
 			s.position.Applied = stream.NewApplied(m, s.position.Count+1)
 			if !s.Until.IsZero() && time.Unix(0, s.set.Clock()).After(s.Until) {
@@ -184,6 +176,19 @@ func (s *streamReader) applyMessages(ctx context.Context, info stream.Info) erro
 		}
 	}
 	return nil
+}
+
+// apply applies the events of a message.
+func (s *streamReader) apply(m *stream.Message) {
+	s.decoder.Reset()
+	results := s.decoder.Decode(m)
+	for i := range results {
+		r := &results[i]
+		s.set.Apply(m.Time, &r.Event, r.Reject)
+		if r.Reject != nil {
+			s.result.Dated.add(s.set.Clock(), r.Reject)
+		}
+	}
 }
 
 // countLost counts n messages that were deleted before they could be read. It counts nothing if a

@@ -30,6 +30,9 @@ type eventSorter struct {
 const validEvent = 0
 
 func (s *eventSorter) add(stored int64, e *event.Event, reject *event.Reject) error {
+	if reject == nil && e.IsTick() {
+		return nil // Ticks cannot be encoded, and only a copy of a stream needs them.
+	}
 	if reject != nil {
 		s.record = binary.AppendUvarint(append(s.record[:0], byte(reject.Reason), byte(reject.Kind)), reject.ReceiverRejected)
 		if e != nil { // These fields show who sent the message.

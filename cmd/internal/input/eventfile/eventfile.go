@@ -163,6 +163,7 @@ type scanner struct {
 	// retrying the fast path for each JSON value on that line.
 	slowLine   int
 	decodeLine func(text []byte) (m Message, ok bool) // optional fast path for an event that fills a whole line
+	foreign    bool                                   // the values are the bots' own messages, so they are passed on unchanged
 }
 
 func newScanner(in io.Reader) *scanner {
@@ -194,6 +195,10 @@ func (s *scanner) next() (Message, error) {
 		return Message{}, err
 	}
 	line := s.line
+	if s.foreign {
+		text, err := s.value(first)
+		return Message{Line: line, Payload: text}, err
+	}
 	if first == '{' && s.slowLine != line {
 		if m, ok := s.wholeLine(); ok {
 			m.Line = line
@@ -250,11 +255,14 @@ func (s *scanner) peekLine() []byte {
 	}
 }
 
-// value reads one JSON object, which may span several lines, by matching its brackets. The caller
-// has already read the first byte. If that byte is not "{", value returns the rest of the line.
+// startsValue reports whether a byte starts a value that may span several lines.
+func (s *scanner) startsValue(c byte) bool { return c == '{' || s.foreign && c == '[' }
+
+// value reads one JSON value, which may span several lines, by matching its brackets. The caller
+// has already read the first byte. If that byte starts no such value, value returns the rest of the line.
 func (s *scanner) value(first byte) ([]byte, error) {
 	text := []byte{first}
-	if first != '{' {
+	if !s.startsValue(first) {
 		rest, err := s.in.ReadBytes('\n')
 		s.line++
 		return bytes.TrimRight(append(text, rest...), separators), err
@@ -306,7 +314,7 @@ func (s *scanner) skipSeparators() (byte, error) {
 		case c == '\n':
 			s.line++
 		case c == byteOrderMark[0] && s.discard(byteOrderMark[1:]):
-		case strings.IndexByte(separators, c) < 0:
+		case s.startsValue(c) || strings.IndexByte(separators, c) < 0:
 			return c, nil
 		}
 	}
@@ -325,9 +333,13 @@ func (s *scanner) discard(text string) bool {
 // isTruncated peeks at the next line to decide whether the unfinished JSON object in text was cut
 // off. That is the case if the next line starts a CloudEvent. It is also the case if the next line
 // starts with "{" although text does not end in ",", ":" or "[", because JSON allows no object
-// there.
+// there. Finally, one of the bots' own messages ends at a line that starts as the message does.
 func (s *scanner) isTruncated(text []byte) bool {
-	next := bytes.TrimSpace(s.peekLine())
+	next := s.peekLine()
+	if s.foreign && len(next) > 0 && next[0] == text[0] {
+		return true // A nested value would be indented, so this is the next message.
+	}
+	next = bytes.TrimSpace(next)
 	// Look at the next line first. Trimming text for every line would rescan a long run of blank
 	// lines each time.
 	if len(next) == 0 || next[0] != '{' {

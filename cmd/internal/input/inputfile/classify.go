@@ -35,15 +35,24 @@ const (
 var (
 	// eventKey matches a key that rules out a chat log, whatever follows it.
 	eventKey = regexp.MustCompile(`specversion\\*["']\s*:`)
+	// jsonLine matches a line that starts a JSON object, or an array of objects or arrays.
+	jsonLine = regexp.MustCompile(`(?m)^[\s\[]*(\{\s*["}]|\[\s*\[)|\A\s*\[["\d]`)
 	// leadingBlankLine matches JSON or UTF-16 text that starts with a line feed, which is also the first byte of OTLP protobuf.
 	leadingBlankLine = regexp.MustCompile(`(?s)^\n(\s*\{"|\x00.\x00)`)
 )
 
 // classify sets f.Kind from the start of the content. If the file is a chat log, classify reads all of it.
 func (f *File) classify(ctx context.Context) error {
-	prefix, err := peekPrefix(f.unread)
+	decisive := eventKey
+	if f.cfg.Mapping != nil {
+		decisive = jsonLine
+	}
+	prefix, err := peekPrefix(f.unread, decisive)
 	if err != nil {
 		return err
+	}
+	if f.cfg.Mapping != nil && jsonLine.Match(prefix) {
+		return nil // The bots' own messages can resemble a chat log or traces.
 	}
 	f.text = detectText(prefix)
 	if isTraces(prefix) {
@@ -66,16 +75,16 @@ func (f *File) classify(ctx context.Context) error {
 	return context.Cause(ctx)
 }
 
-// peekPrefix returns enough of the input to classify it. It does not wait for more input once it has seen an event, so that events
-// from a pipe can be processed as they arrive.
-func peekPrefix(in *bufio.Reader) ([]byte, error) {
+// peekPrefix returns enough of the input to classify it. It does not wait for more input once it has seen a decisive match, so that
+// events from a pipe can be processed as they arrive.
+func peekPrefix(in *bufio.Reader, decisive *regexp.Regexp) ([]byte, error) {
 	for {
 		_, err := in.Peek(in.Buffered() + 1) // causes a single read
 		prefix, _ := in.Peek(in.Buffered())
 		if errors.Is(err, io.EOF) {
 			return prefix, nil
 		}
-		if err != nil || len(prefix) >= detectionBytes || eventKey.Match(prefix) {
+		if err != nil || len(prefix) >= detectionBytes || decisive.Match(prefix) {
 			return prefix, err
 		}
 	}

@@ -1,0 +1,224 @@
+package check
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/eventfile"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+// mappingTrial runs a mapping for the check command, and collects what its author needs to know.
+type mappingTrial struct {
+	translator *mapping.Translator
+	wording    *strings.Replacer // words findings in terms of the program's outputs instead of CloudEvents
+
+	messages int
+	types    []typeTally
+	subjects map[string]*subjectTally
+
+	timed   int                   // messages that have both a stored time and an event with a time
+	offsets map[time.Duration]int // how many of them are off by each offset of a time zone
+}
+
+// typeTally counts the valid events of one type.
+type typeTally struct {
+	Type    string         `json:"type"`
+	Events  int            `json:"events"`
+	Example jsontext.Value `json:"example"`
+}
+
+// subjectTally counts what became of the messages on one subject.
+type subjectTally struct {
+	Subject  string `json:"subject"` // empty for the lines of a plain file
+	Messages int    `json:"messages"`
+	Failed   int    `json:"failed"` // the program failed, or one of its events was rejected
+	Ignored  int    `json:"ignored"`
+
+	firstFailed, firstIgnored position
+}
+
+// maxSubjects limits the subjects that are told apart, because subjects may contain IDs.
+const maxSubjects = 10_000
+
+func newMappingTrial(p *mapping.Program, cfg event.Config) *mappingTrial {
+	return &mappingTrial{
+		translator: mapping.NewTranslator(p, cfg), subjects: map[string]*subjectTally{}, offsets: map[time.Duration]int{},
+		wording: strings.NewReplacer(" data.", " ", " "+cfg.TypePrefix, " ", `"`+cfg.TypePrefix, `"`, "and source are", "is"),
+	}
+}
+
+// checkForeign translates one of the bots' own messages, and checks its events.
+func (c *checker) checkForeign(where position, m *stream.Message) {
+	t := c.trial
+	t.translator.Reset()
+	outputs, failure := t.translator.Translate(m)
+	failed := failure != nil
+	if failure != nil {
+		finding := lint.Finding{Reason: failure.Reason, Field: failure.Field, Text: failure.Text}
+		c.checkEvent(where, eventfile.Message{Stored: m.Time}, &event.Event{}, []lint.Finding{finding})
+	}
+	var newest int64
+	for _, out := range outputs {
+		e, findings := c.Message(where.String(), nil, out.Payload)
+		for i := range findings {
+			findings[i].Field = strings.TrimPrefix(findings[i].Field, "data.")
+			findings[i].Text = t.wording.Replace(findings[i].Text)
+		}
+		if out.UnreadableTime {
+			findings = append(findings, lint.Finding{Field: "time", Text: "is unreadable, so the event gets the time at which NATS stored " +
+				"it; convert the value to RFC 3339 or Unix time"})
+		}
+		if !c.checkEvent(where, eventfile.Message{Stored: m.Time, Payload: out.Payload}, &e, findings) {
+			failed = true
+			continue
+		}
+		t.addEvent(&e)
+		newest = max(newest, e.Time)
+	}
+	t.addMessage(where, m.Subject, failed, len(outputs) == 0 && !failed)
+	t.addTimes(newest, m.Time)
+}
+
+func (t *mappingTrial) addEvent(e *event.Event) {
+	i := slices.IndexFunc(t.types, func(tally typeTally) bool { return tally.Type == e.Kind.String() })
+	if i < 0 {
+		i = len(t.types)
+		t.types = append(t.types, typeTally{Type: e.Kind.String(), Example: flatten(e)})
+	}
+	t.types[i].Events++
+}
+
+// flatten returns the fields that the exporter has read from an output.
+func flatten(e *event.Event) jsontext.Value {
+	text := e.AppendData(nil)
+	text = text[:len(text)-1] // the closing brace
+	if e.Version != "" {
+		text, _ = jsontext.AppendQuote(append(text, `,"`+event.VersionAttribute+`":`...), e.Version) // The decoder has validated it.
+	}
+	if e.HasTime {
+		text = fmt.Appendf(text, `,"time":%q`, time.Unix(0, e.Time).UTC().Format(time.RFC3339Nano))
+	}
+	return append(text, '}')
+}
+
+func (t *mappingTrial) addMessage(where position, subject string, failed, ignored bool) {
+	t.messages++
+	if t.subjects[subject] == nil && len(t.subjects) >= maxSubjects {
+		subject = ">"
+	}
+	tally := t.subjects[subject]
+	if tally == nil {
+		tally = &subjectTally{Subject: subject}
+		t.subjects[subject] = tally
+	}
+	where.Subject = ""
+	tally.Messages++
+	if failed {
+		tally.Failed++
+		tally.firstFailed = cmp.Or(tally.firstFailed, where)
+	}
+	if ignored {
+		tally.Ignored++
+		tally.firstIgnored = cmp.Or(tally.firstIgnored, where)
+	}
+}
+
+// addTimes notes whether the newest event of a message looks like local time that was read as UTC. Both times are 0 if unknown.
+func (t *mappingTrial) addTimes(newest, stored int64) {
+	const (
+		zoneStep  = 30 * time.Minute
+		maxOffset = 14 * time.Hour
+		maxDelay  = 5 * time.Minute
+	)
+	if newest == 0 || stored == 0 {
+		return
+	}
+	t.timed++
+	ahead := time.Duration(newest - stored)
+	offset := ahead.Round(zoneStep)
+	if offset != 0 && offset.Abs() <= maxOffset && (ahead-offset).Abs() <= maxDelay {
+		t.offsets[offset]++
+	}
+}
+
+// zoneWarning returns a warning if most times are off by the same offset of a time zone, or "" otherwise.
+func (t *mappingTrial) zoneWarning() string {
+	for offset, n := range t.offsets {
+		if 2*n <= t.timed {
+			continue
+		}
+		direction := "ahead of"
+		if offset < 0 {
+			direction = "behind"
+		}
+		return fmt.Sprintf(`the times of %d of %s are %gh %s the times at which NATS stored them; a time without a zone is read as UTC, `+
+			`so add the time zone, as in time: (.ts + " Europe/Berlin")`, n, cli.Plural(t.timed, "message"), offset.Abs().Hours(), direction)
+	}
+	return ""
+}
+
+// sortedSubjects returns the subjects with the most messages first.
+func (t *mappingTrial) sortedSubjects() []*subjectTally {
+	list := make([]*subjectTally, 0, len(t.subjects))
+	for _, tally := range t.subjects {
+		list = append(list, tally)
+	}
+	slices.SortFunc(list, func(a, b *subjectTally) int {
+		return cmp.Or(cmp.Compare(b.Messages, a.Messages), cmp.Compare(a.Subject, b.Subject))
+	})
+	return list
+}
+
+// printTrial prints an example of each event type, and the subjects that failed or yielded nothing.
+func (c *checker) printTrial() {
+	t := c.trial
+	if len(t.types) == 0 {
+		c.printLine("The mapping yielded no valid events for %s.", cli.Plural(t.messages, "message"))
+	} else {
+		c.printLine("The mapping yielded these events for %s, with an example of each type:", cli.Plural(t.messages, "message"))
+	}
+	for _, tally := range t.types {
+		c.printLine("  %6d  %-18s  %s", tally.Events, tally.Type, tally.Example)
+	}
+	c.printSubjects("These messages failed, or yielded a rejected event:", func(s *subjectTally) (int, position) {
+		return s.Failed, s.firstFailed
+	})
+	c.printSubjects("These messages yielded nothing, so they are ignored:", func(s *subjectTally) (int, position) {
+		return s.Ignored, s.firstIgnored
+	})
+	if text := t.zoneWarning(); text != "" {
+		c.printLine("Possible problem: %s.", text)
+	}
+}
+
+// printSubjects lists the subjects for which the function pick returns a count above 0.
+func (c *checker) printSubjects(heading string, pick func(*subjectTally) (count int, first position)) {
+	const maxLines = 20
+	lines := 0
+	for _, s := range c.trial.sortedSubjects() {
+		count, first := pick(s)
+		if count == 0 {
+			continue
+		}
+		if lines == 0 {
+			c.printLine("%s", heading)
+		}
+		lines++
+		if lines <= maxLines {
+			c.printLine("  %6d  of %d on %s, such as %s", count, s.Messages, cmp.Or(s.Subject, "the file's lines"), first)
+		}
+	}
+	if lines > maxLines {
+		c.printLine("  and those on %s", cli.Plural(lines-maxLines, "more subject"))
+	}
+}

@@ -1,0 +1,40 @@
+package daemon
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+// adaptToMapping changes a daemon whose stream holds the bots' own messages, so that it publishes nothing to the bots' subjects. An
+// error means that a flag cannot be combined with a mapping.
+func (f *serveFlags) adaptToMapping(d *daemon) error {
+	if *f.enableReceiver {
+		return errors.New("--receive cannot be combined with --mapping.file, because the receiver publishes events that need no " +
+			"mapping; run a second exporter for them")
+	}
+	if d.tick > 0 {
+		d.log.Warn("--nats.tick is ignored with --mapping.file, because your bots' subscribers would receive the ticks")
+	}
+	d.tick = 0
+	d.quietTick = 0
+	switch subjects := d.source.Subjects; {
+	case d.source.Create == nil:
+	case len(subjects) == 0 && *f.embedded:
+		return errors.New("--nats.embedded with --mapping.file requires --nats.subjects, which names the subjects that your bots publish to")
+	case len(subjects) == 0:
+		d.log.Warn("--nats.create-stream is ignored, because with --mapping.file it requires --nats.subjects")
+		d.source.Create = nil
+	case jetstream.CapturesAPI(subjects, d.source.API, d.nats.InboxPrefix):
+		return fmt.Errorf("cannot create a stream on --nats.subjects=%s, because it would also store the exporter's own requests to NATS; "+
+			"name only your bots' subjects, such as support.>", strings.Join(subjects, ","))
+	default:
+		d.source.OnCreate = func() {
+			d.log.Info("the new stream stores your bots' messages with their text, and answers no requests", "details", stream.MappingGuide)
+		}
+	}
+	return nil
+}

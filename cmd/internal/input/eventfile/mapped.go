@@ -1,0 +1,75 @@
+package eventfile
+
+import (
+	"bytes"
+	"io"
+	"time"
+
+	"github.com/go-json-experiment/json"
+
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+// ReadForeign calls f with each message in a file of the bots' own JSON, and with the line on which the message starts. Unlike in a
+// file of events, an array is one message. A message has a subject, headers and a time only if the nats CLI has saved it.
+func ReadForeign(in io.Reader, f func(line int, m *stream.Message) error) error {
+	s := newScanner(in)
+	s.foreign = true
+	var count uint64
+	return s.each(func(raw Message) error {
+		count++
+		m := unwrapSaved(raw.Payload)
+		m.Seq = count
+		return f(raw.Line, &m)
+	})
+}
+
+// DecodeMapped is like Decode for a file of the bots' own JSON, which the decoder's mapping translates.
+func DecodeMapped(in io.Reader, d *mapping.Decoder, clock *Clock, f func(*Decoded) error) error {
+	var next Decoded
+	return ReadForeign(in, func(_ int, m *stream.Message) error {
+		d.Reset()
+		results := d.Decode(m)
+		for i := range results {
+			next = Decoded{HasStoredTime: m.Time != 0, Event: results[i].Event, Reject: results[i].Reject}
+			isIgnored := next.Reject == nil && next.Event.IsTick()
+			if isIgnored && !next.HasStoredTime {
+				continue // Without a time, the message cannot advance the clock.
+			}
+			next.Stored = clock.Stored(Message{Stored: m.Time}, &next.Event, next.Reject)
+			if err := f(&next); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// unwrapSaved returns the message inside the output of "nats sub --dump" or "nats stream get --json". Any other text is a message itself.
+// It is stricter than parseMessage, because the bots' own messages often have keys such as data and message.
+func unwrapSaved(text []byte) stream.Message {
+	var dumped struct {
+		Subject string
+		Reply   *string
+		Header  map[string][]string
+		Data    []byte
+	}
+	if bytes.Contains(text, []byte(`"Reply"`)) && json.Unmarshal(text, &dumped) == nil && dumped.Subject != "" && dumped.Reply != nil {
+		return stream.Message{Subject: dumped.Subject, Time: timeFromReply(*dumped.Reply), Header: dumped.Header, Data: dumped.Data}
+	}
+	var stored struct {
+		Subject string    `json:"subject"`
+		Seq     uint64    `json:"seq"`
+		Hdrs    []byte    `json:"hdrs"`
+		Data    []byte    `json:"data"`
+		Time    time.Time `json:"time"`
+	}
+	if !bytes.Contains(text, []byte(`"seq"`)) || json.Unmarshal(text, &stored, json.RejectUnknownMembers(true)) != nil {
+		return stream.Message{Data: text}
+	}
+	if stored.Subject == "" || stored.Time.IsZero() || stored.Data == nil {
+		return stream.Message{Data: text}
+	}
+	return stream.Message{Subject: stored.Subject, Time: stored.Time.UnixNano(), Header: parseHeaderBlock(stored.Hdrs), Data: stored.Data}
+}
