@@ -132,9 +132,9 @@ func (t *State) NextTimeout() (at int64, ok bool) {
 }
 
 // Duplicate reports whether an event with the same source and ID is still remembered. If not, it
-// remembers this event.
+// remembers this event. An event without an ID is known to be unique.
 func (t *State) Duplicate(e *event.Event) bool {
-	return t.dedup.seen(t.hash.hash('e', e.Source, e.ID), t.clock)
+	return e.ID != "" && t.dedup.seen(t.hash.hash('e', e.Source, e.ID), t.clock)
 }
 
 func (t *State) reset(e *event.Event) *Fact {

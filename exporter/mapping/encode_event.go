@@ -36,6 +36,7 @@ func (e *encoder) encode(fields map[string]any, m *stream.Message, index int) (o
 	start := len(e.text)
 	e.text = append(e.text, `{"specversion":"1.0","source":"`+source+`","id":`...)
 	e.appendID(fields, m, index)
+	out.hasOwnID = !isAbsent(fields["id"])
 	e.appendType(fields["type"])
 	if value := fields["time"]; !isAbsent(value) {
 		out.UnreadableTime = !e.appendTime(value)
@@ -53,9 +54,7 @@ func (e *encoder) appendID(fields map[string]any, m *stream.Message, index int) 
 	own := fields["id"]
 	switch _, isScalar := scalarText(own); {
 	case isAbsent(own):
-		// The time tells apart the messages of a stream that was created anew.
 		e.text = strconv.AppendUint(append(e.text, '"'), m.Seq, 10)
-		e.text = strconv.AppendInt(append(e.text, '-'), m.Time, 10)
 		e.text = strconv.AppendInt(append(e.text, '-'), int64(index), 10)
 		e.text = append(e.text, '"')
 	case isScalar:

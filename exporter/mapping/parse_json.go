@@ -8,18 +8,28 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// jsonParser converts the JSON values of a message to the types that gojq expects. It takes a third of the time of encoding/json,
-// because all strings of a message share one allocation.
+// jsonParser converts the JSON values of a message to the types that gojq expects. Unlike encoding/json, it reuses
+// objects, and lets all strings of a message share one allocation.
 type jsonParser struct {
 	text    string
 	buffer  bytes.Buffer
 	decoder jsontext.Decoder
+
+	objects []map[string]any // small objects of earlier messages, for reuse
+	used    int              // how many of them the current message uses
 }
 
-// reset starts to parse a message. Like jq, the parser accepts repeated keys and invalid UTF-8. Text that a bot has cut off in the middle
-// of a character must not cost the event.
+// The limits on reused objects, which keep one large message from occupying memory for good.
+const (
+	maxReusedObjects = 64
+	maxReusedKeys    = 64
+)
+
+// reset starts to parse a message, and invalidates all earlier values. Like jq, the parser accepts repeated keys and invalid UTF-8. Text
+// that a bot has cut off in the middle of a character must not cost the event.
 func (p *jsonParser) reset(message []byte) {
 	message = bytes.TrimPrefix(message, []byte(byteOrderMark))
+	p.used = 0
 	p.text = string(message)
 	p.buffer = *bytes.NewBuffer(message) // The decoder reads a bytes.Buffer without copying it.
 	p.decoder.Reset(&p.buffer, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
@@ -54,7 +64,7 @@ func (p *jsonParser) object() (map[string]any, error) {
 	if _, err := p.decoder.ReadToken(); err != nil {
 		return nil, err
 	}
-	object := map[string]any{}
+	object := p.newObject()
 	for p.decoder.PeekKind() != '}' {
 		key, err := p.string()
 		if err != nil {
@@ -67,6 +77,23 @@ func (p *jsonParser) object() (map[string]any, error) {
 	}
 	_, err := p.decoder.ReadToken()
 	return object, err
+}
+
+// newObject returns an empty object.
+func (p *jsonParser) newObject() map[string]any {
+	if p.used == maxReusedObjects {
+		return map[string]any{}
+	}
+	if p.used == len(p.objects) {
+		p.objects = append(p.objects, map[string]any{})
+	}
+	if len(p.objects[p.used]) > maxReusedKeys {
+		p.objects[p.used] = map[string]any{}
+	}
+	object := p.objects[p.used]
+	p.used++
+	clear(object)
+	return object
 }
 
 func (p *jsonParser) array() ([]any, error) {

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"strconv"
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/spool"
@@ -40,6 +41,9 @@ func (s *eventSorter) add(stored int64, e *event.Event, reject *event.Reject) er
 		}
 	} else {
 		s.order.observe(stored, e)
+		if e.ID == "" { // A mapping needs no IDs, but an encoded event does.
+			e.ID = strconv.Itoa(s.sorter.Len())
+		}
 		s.record = e.AppendJSON(append(s.record[:0], validEvent), s.cfg.TypePrefix)
 	}
 	return s.sorter.Add(spool.Key{stored, int64(s.sorter.Len())}, s.record)
