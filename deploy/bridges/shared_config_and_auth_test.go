@@ -27,14 +27,28 @@ func TestBridgesShareIdenticalCommonPart(t *testing.T) {
 	}
 	require.Len(t, files, len(names))
 	common := func(name string) string {
-		const marker = "# The rest of this file is the same in every bridge, except for the bridge's name.\n"
-		_, text, found := strings.Cut(string(read(t, filepath.Join(name, name+".yaml"))), marker)
+		_, text, found := strings.Cut(string(read(t, filepath.Join(name, name+".yaml"))), "# The rest of this file is the same in every bridge")
 		require.True(t, found, name)
+		_, text, _ = strings.Cut(text, "\n")
 		return strings.NewReplacer(`"/`+name+`"`, `"/NAME"`, "dead."+name+".", "dead.NAME.").Replace(text)
 	}
+	queueBridges := []string{"nats", "rasa"}
+	assert.Equal(t, common("nats"), common("rasa"))
 	for _, name := range names {
-		assert.Equal(t, common(names[0]), common(name), name)
+		if !slices.Contains(queueBridges, name) {
+			assert.Equal(t, withoutRetries(t, common("nats")), common(name), name)
+		}
 	}
+}
+
+// withoutRetries converts the output of a bridge that reads a queue to the output of a webhook
+// bridge, which reports a failure to the sender instead of retrying.
+func withoutRetries(t *testing.T, config string) string {
+	t.Helper()
+	parts := regexp.MustCompile(`(?s)^(.*\n)  processors: \[split.*?\n        output:(\n.*)$`).FindStringSubmatch(config)
+	require.NotNil(t, parts, "the output has no retries")
+	settings := strings.Replace(parts[1], "type: drop_on", "type: fallback", 1)
+	return settings + strings.ReplaceAll(parts[2], "\n        ", "\n")[1:]
 }
 
 //go:generate go test -count=1 -run ^TestEveryEventFieldPassesThroughCloudEventsBridge$ -generate .

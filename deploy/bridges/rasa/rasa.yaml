@@ -141,7 +141,7 @@ pipeline:
             # Remove quoted values from error messages, because they can contain message text.
             root = this.apply("events").catch(err -> throw(err.re_replace_all("(?s) *\\(?\".*| \\([^()]*\\)$", "")))
 
-        # The rest of this file is the same in every bridge, except for the bridge's name.
+        # The rest of this file is the same in every bridge, except for the bridge's name and the retries in the output.
         - unarchive: {format: json_array}
         - mapping: |
             map id {
@@ -172,7 +172,7 @@ pipeline:
     - noop: &nats {}
 
 output:
-  type: fallback
+  type: drop_on
   nats_jetstream: &nats
     urls: ["${NATS_URL}"]
     subject: ${! @subject }
@@ -180,24 +180,32 @@ output:
       Content-Type: application/cloudevents+json
       Nats-Msg-Id: ${! json("source") } ${! json("id") }
     max_in_flight: 1 # publish one event at a time, to preserve their order
-  # If NATS is down for two minutes, nats_jetstream closes its connection and never opens another. The bridge then exits
-  # with an error, so that systemd, Kubernetes or Docker restarts it. A new process waits for NATS indefinitely.
-  fallback:
-    - nats_jetstream: *nats
-    - switch:
-        cases:
-          - check: '!@fallback_error.contains("nats: connection closed")'
-            output: {reject: '${! @fallback_error }'}
-          - output:
-              broker:
-                pattern: fan_out_fail_fast
-                outputs:
-                  # An idle bridge notices the closed connection only at its next event, which the sender may not retry.
-                  # This output reconnects and saves that event, but it gets no acknowledgment, so it cannot confirm it.
-                  - nats: *nats
-                  - reject: ${! @fallback_error }
-                    processors:
-                      - log: {level: ERROR, message: Lost the connection to NATS; exiting so that the bridge is restarted}
-                      - sleep: {duration: 2s}
-                      # Bento has no processor that exits. In a container, it is PID 1, which only the second signal ends.
-                      - command: {name: /bin/sh, args_mapping: 'root = ["-c", "kill -KILL $PPID; kill -HUP $PPID"]'}
+  processors: [split: {}] # publish the events of a message separately, so that none overtakes a refused event
+  # drop_on drops nothing without conditions, but it holds back the next event until NATS has stored the current one.
+  drop_on:
+    output:
+      # Retry here, for example while the stream is full. A queue would redeliver a rejected message without a pause.
+      retry:
+        backoff: {initial_interval: 500ms, max_interval: 3s, max_elapsed_time: 0s}
+        output:
+          # If NATS is down for two minutes, nats_jetstream closes its connection and never opens another. The bridge then exits
+          # with an error, so that systemd, Kubernetes or Docker restarts it. A new process waits for NATS indefinitely.
+          fallback:
+            - nats_jetstream: *nats
+            - switch:
+                cases:
+                  - check: '!@fallback_error.contains("nats: connection closed")'
+                    output: {reject: '${! @fallback_error }'}
+                  - output:
+                      broker:
+                        pattern: fan_out_fail_fast
+                        outputs:
+                          # An idle bridge notices the closed connection only at its next event, which the sender may not retry.
+                          # This output reconnects and saves that event, but it gets no acknowledgment, so it cannot confirm it.
+                          - nats: *nats
+                          - reject: ${! @fallback_error }
+                            processors:
+                              - log: {level: ERROR, message: Lost the connection to NATS; exiting so that the bridge is restarted}
+                              - sleep: {duration: 2s}
+                              # Bento has no processor that exits. In a container, it is PID 1, which only the second signal ends.
+                              - command: {name: /bin/sh, args_mapping: 'root = ["-c", "kill -KILL $PPID; kill -HUP $PPID"]'}
