@@ -78,8 +78,9 @@ func (b *broker) awaitSource(t *testing.T, bridge *proctest.Process) {
 	bridge.Until("the bridge has acknowledged all messages", func() bool {
 		consumer, err := b.js.Consumer(t.Context(), "SUPPORT", "bot-bridge")
 		require.NoError(t, err)
+		// The number of pending messages can still be 0 just after a message was stored, so compare the positions.
 		info := consumer.CachedInfo()
-		return info.NumPending == 0 && info.NumAckPending == 0
+		return int(info.Delivered.Stream) >= b.count(t, "SUPPORT") && info.NumAckPending == 0
 	})
 }
 
