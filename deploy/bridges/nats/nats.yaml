@@ -80,9 +80,6 @@ pipeline:
   processors:
     - label: unwrap
       mapping: |
-        map parse {
-          root = this.parse_json(use_number: true).catch(null) # use_number keeps 64-bit IDs exact
-        }
         map from_dump {
           # The reply subject of a stored message ends with STREAM_SEQUENCE.CONSUMER_SEQUENCE.TIMESTAMP.PENDING.
           let ack = this.Reply.re_find_object("^\\$JS\\.ACK\\..*\\.(?P<sequence>\\d+)\\.\\d+\\.(?P<stored>\\d{19})\\.")
@@ -91,16 +88,17 @@ pipeline:
           root.stored = $ack.stored | this.Header."Nats-Time-Stamp".0.ts_unix_nano().string().catch(null)
           root.subject = this.Subject
           root.header = this.Header.or({}).map_each(h -> h.value.0)
-          root.json = this.Data.or("").decode("base64").apply("parse")
+          root.body = this.Data.or("").decode("base64").string()
         }
-        let json = content().apply("parse")
+        let body = content().string()
+        let json = if @nats_subject == null { $body.parse_json().catch(null) } else { null }
         let message = match {
           @nats_subject != null => {
-            "subject": @nats_subject, "sequence": @nats_sequence_stream, "stored": @nats_timestamp_unix_nano, "json": $json,
+            "subject": @nats_subject, "sequence": @nats_sequence_stream, "stored": @nats_timestamp_unix_nano, "body": $body,
             "header": @.filter(m -> !m.key.has_prefix("nats_")),
           },
           ["Subject", "Reply", "Data"].all(key -> $json.exists(key)) => $json.apply("from_dump").catch({"subject": ""}),
-          _ => {"subject": "", "json": $json},
+          _ => {"subject": "", "body": $body},
         }
         root = $message
         # Clients differ in how they capitalize header names, so each header is also available in lowercase.
@@ -111,9 +109,37 @@ pipeline:
     - label: filter
       mapping: |
         # Translating the bridge's own events or their acknowledgments would cause a loop. Ticks and spans are not JSON.
-        let ours = this.subject.re_match("^bot\\.(events|events_spans|spans|p)\\b") && (this.json == null || this.json.specversion != null)
+        let ours = this.subject.re_match("^bot\\.(events|events_spans|spans|p)\\b") && this.body.parse_json().(json -> json == null || json.specversion != null).catch(true)
         let system = this.subject.re_match("^(_INBOX|\\$)")
         root = if $ours || $system { deleted() }
+    - label: batches
+      mapping: |
+        # Each map returns a list of JSON values, in which null stands for invalid text. use_number keeps 64-bit IDs exact.
+        map whole {
+          # parse_json ignores everything after the first value, so a marker shows whether it has read the whole text.
+          let values = ("[" + this + ", \"END\"]").parse_json(use_number: true)
+          root = if $values.index(-1) == "END" { $values.slice(0, -1) } else { throw("trailing text") }
+        }
+        map damaged {
+          # Continue at each line that starts an object, so that a broken line does not cost the lines after it.
+          root = this.replace_all("\n{", "\u0000{").split("\u0000").map_each(text -> text.apply("whole").catch(
+            [text.parse_json(use_number: true).catch(deleted()), null]
+          )).flatten()
+        }
+        map sequence {
+          # Put a NUL between adjacent objects or arrays. Strings are matched only to skip the brackets in them.
+          let marked = this.re_replace_all("(\"(?:[^\"\\\\\\n]|\\\\.)*\")|([}\\]])\\s*([{\\[])", "$1$2\u0000$3").replace_all("\"\u0000", "\"")
+          let texts = $marked.split("\u0000").filter(text -> text.trim() != "")
+          root = $texts.map_each(text -> text.apply("whole").catch(text.apply("damaged"))).flatten()
+        }
+        let body = this.body.or("")
+        let values = $body.apply("whole").catch(if $body.re_match("^\\s*[{\\[]") { $body.apply("sequence") } else { [null] })
+        let message = this.without("body")
+        # The first value has the ID of the message, as in earlier versions, so that it is deduplicated across an upgrade.
+        root = $values.flatten().enumerated().map_each(v -> $message.assign({
+          "json": v.value, "id": if v.index == 0 { $message.id } else { $message.id + "." + v.index.string() },
+        }))
+    - unarchive: {format: json_array}
     - try:
         - label: cutoff
           mapping: |
