@@ -22,6 +22,7 @@ const natsConfig = "nats/nats.yaml"
 
 type translatedEvent struct {
 	ID, Type, Time string
+	BotVersion     *string
 	Data           json.RawMessage
 }
 
@@ -189,6 +190,18 @@ func TestNATSTableReadsPositionFromDirectGetHeaders(t *testing.T) {
 	events := translate(t, smallTable, dumped(t, "x", `{"event": "start"}`), string(direct))
 	require.Len(t, events, 2)
 	assert.Equal(t, events[0], events[1])
+}
+
+func TestNATSTableMakesBotVersionAnAttribute(t *testing.T) {
+	table := `root.name = "start"
+		root.fields = {"bot": "shop", ` + guideExample(t, "The bot's version") + `}
+		root.events = {"type": "chat.started"}`
+	events := translate(t, table, `{"release": "4.2.1"}`, `{"release": 42}`, `{}`)
+	require.Len(t, events, 3)
+	assert.Equal(t, new("4.2.1"), events[0].BotVersion)
+	assert.Equal(t, new("42"), events[1].BotVersion)
+	assert.Nil(t, events[2].BotVersion)
+	assert.JSONEq(t, `{"bot": "shop"}`, string(events[0].Data))
 }
 
 func TestNATSTableScopesOwnIDsToTheirChat(t *testing.T) {

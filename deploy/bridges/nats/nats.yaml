@@ -254,7 +254,8 @@ pipeline:
               root.source = "/nats"
               root.type = "bot." + $fields.type
               root.time = this.time
-              root.data = $fields.without("id", "type")
+              root.botversion = $fields.botversion
+              root.data = $fields.without("id", "type", "botversion")
               # Without the ID of the rated message, each rating counts separately.
               root.data.message = if $fields.type == "feedback.given" { $fields.message | root.id }
             }
