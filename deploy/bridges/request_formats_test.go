@@ -47,6 +47,21 @@ func TestBinaryModeCloudEventIsConverted(t *testing.T) {
 	assert.Contains(t, proctest.Run(t, exec.Command(proctest.Program(t), "check", file)), "data.devise")
 }
 
+func TestCloudEventsBridgeForwardsBotVersion(t *testing.T) {
+	b := startBroker(t)
+	cloudEvents := platformNamed(t, "cloudevents")
+	status, answer := cloudEvents.run(t, b).send([]byte(`{"id": "1", "botversion": "4.2.1", "data": {}}`))
+	require.Equal(t, http.StatusAccepted, status, answer)
+	binary := cloudEvents.with(http.Header{"Ce-Specversion": {"1.0"}, "Ce-Id": {"2"}, "Ce-Botversion": {"4.2.2"}})
+	status, answer = binary.run(t, b).send([]byte(`{}`))
+	require.Equal(t, http.StatusAccepted, status, answer)
+
+	stored := b.stored(t, 1)
+	require.Len(t, stored, 2)
+	assert.JSONEq(t, `{"specversion": "1.0", "id": "1", "botversion": "4.2.1", "data": {}}`, string(stored[0].Data))
+	assert.JSONEq(t, `{"specversion": "1.0", "id": "2", "botversion": "4.2.2", "data": {}}`, string(stored[1].Data))
+}
+
 // The OpenTelemetry Collector compresses requests by default.
 func TestCompressedSpansAreAccepted(t *testing.T) {
 	b := startBroker(t)

@@ -39,7 +39,7 @@ pipeline:
             map events {
               # In CloudEvents binary mode, the body is the event's data and the other attributes are in headers.
               let events = match {
-                metadata("Ce-Specversion") != null => [{"id": metadata("Ce-Id"), "source": metadata("Ce-Source"), "type": metadata("Ce-Type"), "time": metadata("Ce-Time"), "data": this}],
+                metadata("Ce-Specversion") != null => [{"id": metadata("Ce-Id"), "source": metadata("Ce-Source"), "type": metadata("Ce-Type"), "time": metadata("Ce-Time"), "botversion": metadata("Ce-Botversion"), "data": this}],
                 this.type() == "array" => this,
                 _ => [this],
               }
@@ -61,6 +61,7 @@ pipeline:
                   "source": e.source,
                   "type": e.type,
                   "time": e.time,
+                  "botversion": e.botversion,
                   "data": e.data.map_each(f -> if $known.contains(f.key) { f.value } else { "" }),
                 }
               })
