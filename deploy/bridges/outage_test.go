@@ -26,11 +26,7 @@ var refusedOutput = regexp.MustCompile(`nats operation failed: nats: authorizati
 // twice. To save time, a server that refuses Bento takes over the address for a few seconds.
 func (b *broker) beginOutage(t *testing.T, bridges ...*proctest.Process) {
 	t.Helper()
-	b.Kill()
-	host, port, err := net.SplitHostPort(b.Address)
-	require.NoError(t, err)
-	server := exec.Command(proctest.Tool(t, "NATS_SERVER"), "--addr="+host, "--port="+port, "--user=cli", "--pass="+secret)
-	refusing := proctest.Start(t, server)
+	refusing := b.refuseLogins(t)
 	defer refusing.Kill()
 	const connections, refusals = 2, 2
 	for _, bridge := range bridges {
@@ -38,6 +34,15 @@ func (b *broker) beginOutage(t *testing.T, bridges ...*proctest.Process) {
 			return !bridge.Running() || len(refusedOutput.FindAllString(bridge.Out.String(), -1)) >= connections*refusals
 		})
 	}
+}
+
+// refuseLogins replaces NATS with a server that accepts only the user cli.
+func (b *broker) refuseLogins(t *testing.T) *proctest.Process {
+	t.Helper()
+	b.Kill()
+	host, port, err := net.SplitHostPort(b.Address)
+	require.NoError(t, err)
+	return proctest.Start(t, exec.Command(proctest.Tool(t, "NATS_SERVER"), "--addr="+host, "--port="+port, "--user=cli", "--pass="+secret))
 }
 
 func (b *broker) endOutage(t *testing.T) {
@@ -142,17 +147,20 @@ func testStreamOutage(t *testing.T, idle bool) {
 	b.requireChatsCountedOnce(t, chats)
 }
 
-// startPipe runs the command of the systemd drop-in for core NATS.
-func (b *broker) startPipe(t *testing.T) *proctest.Process {
+// pipeCommand returns the command of the systemd drop-in for core NATS.
+func pipeCommand(t *testing.T) string {
 	t.Helper()
 	command := regexp.MustCompile(`ExecStart=sh -c '(.*)'`).FindSubmatch(read(t, "nats/README.md"))
 	require.NotNil(t, command)
+	return strings.ReplaceAll(string(command[1]), "%i", "nats")
+}
+
+func (b *broker) startPipe(t *testing.T, command string, env ...string) *proctest.Process {
+	t.Helper()
 	path := filepath.Dir(proctest.Tool(t, "NATS_CLI")) + ":" + filepath.Dir(proctest.Tool(t, "BENTO")) + ":" + os.Getenv("PATH")
-	cmd := exec.Command("setsid", "sh", "-c", strings.ReplaceAll(string(command[1]), "%i", "nats"))
+	cmd := exec.Command("setsid", "sh", "-c", command)
 	cmd.Dir = "nats"
-	cmd.Env = []string{"PATH=" + path, "NATS_URL=" + b.URL(), "BRIDGE_SUBJECTS=support.>"}
-	// The nats command never gives up during a real outage, so beginOutage must not refuse it.
-	cmd.Env = append(cmd.Env, "NATS_USER=cli", "NATS_PASSWORD="+secret)
+	cmd.Env = append([]string{"PATH=" + path, "NATS_URL=" + b.URL(), "BRIDGE_SUBJECTS=support.>"}, env...)
 	pipe := proctest.Start(t, cmd)
 	t.Cleanup(func() { _ = syscall.Kill(-pipe.Pid(), syscall.SIGKILL) })
 	return pipe
@@ -162,7 +170,8 @@ func TestCoreNATSPipeRecoversFromLongOutage(t *testing.T) {
 	t.Parallel()
 	b := startBroker(t)
 	publish := func() { require.NoError(t, b.js.Conn().Publish("support.chat", ownEvent("user_message", 1))) }
-	pipe := b.startPipe(t)
+	// The nats command never gives up during a real outage, so beginOutage must not refuse it.
+	pipe := b.startPipe(t, pipeCommand(t), "NATS_USER=cli", "NATS_PASSWORD="+secret)
 	awaitOutputs(pipe)
 	b.beginOutage(t, pipe)
 	b.endOutage(t)
@@ -172,10 +181,40 @@ func TestCoreNATSPipeRecoversFromLongOutage(t *testing.T) {
 	})
 
 	before := b.count(t, "BOT_EVENTS")
-	b.startPipe(t).Until("the restarted pipe forwards events", func() bool {
+	b.startPipe(t, pipeCommand(t)).Until("the restarted pipe forwards events", func() bool {
 		publish()
 		return b.count(t, "BOT_EVENTS") > before
 	})
+}
+
+// After two refused logins, the nats command neither reconnects nor fails. Bento then gets no event
+// at which it would notice its own closed connection.
+func TestCoreNATSPipeExitsAfterRefusedLogins(t *testing.T) {
+	t.Parallel()
+	b := startBroker(t)
+	publish := func() { require.NoError(t, b.js.Conn().Publish("support.chat", ownEvent("user_message", 1))) }
+	require.Contains(t, pipeCommand(t), "--wait=15m")
+	pipe := b.startPipe(t, strings.Replace(pipeCommand(t), "--wait=15m", "--wait=10s", 1)) // longer than the refusals take
+	pipe.Until("the pipe forwards events", func() bool {
+		publish()
+		return b.count(t, "BOT_EVENTS") > 0
+	})
+
+	refusing := b.refuseLogins(t)
+	refusing.Until("the nats command stops reconnecting", func() bool {
+		return !pipe.Running() || strings.Count(pipe.Err.String(), "Unexpected NATS error") >= 2
+	})
+	refusing.Kill()
+	b.endOutage(t)
+	b.Until("the whole pipe exits", func() bool {
+		publish()
+		return !pipe.Running()
+	})
+}
+
+func TestKubernetesSubscribesToCoreNATSLikeSystemd(t *testing.T) {
+	subscribe, _, _ := strings.Cut(pipeCommand(t), "|")
+	assert.Contains(t, string(read(t, "../kubernetes/bridge.yaml")), subscribe+"|")
 }
 
 // Users pass credentials with --set, so these paths must reach every connection of a bridge.

@@ -62,7 +62,12 @@ func TestSystemdRestartsBridgesAfterALongOutage(t *testing.T) {
 	m.pasteBlockWith("bridges/README.md", "/etc/systemd/system/", "")
 	m.pasteBlockWith("bridges/README.md", "bot-exporter-bridge@botpress", variables)
 	m.pasteBlockWith("bridges/nats/README.md", "bot-exporter-bridge@core", variables)
+	// The refusals below also silence the nats command, so the pipe exits only when it has been idle for the time in --wait.
+	m.paste(`sed -i s/--wait=15m/--wait=15s/ /etc/systemd/system/bot-exporter-bridge@core.service.d/pipe.conf
+		systemctl daemon-reload
+		systemctl restart bot-exporter-bridge@core`)
 	bothStoreEvents()
+	m.pasteBlockWith("bridges/README.md", "systemctl status", "")
 
 	startNATS("--user=cli --pass=other")
 	m.Until("the outputs of the webhook bridge stop reconnecting", func() bool {
@@ -71,8 +76,6 @@ func TestSystemdRestartsBridgesAfterALongOutage(t *testing.T) {
 		return strings.Count(journal, "nats operation failed: nats: authorization violation") >= connections*refusals
 	})
 	startNATS("--user=cli --pass=secret")
-	// The refusals also silence the nats command, which a real outage does not. The pipe thus gets no event at which Bento would exit.
-	m.run("pkill", "-KILL", "--full", "^bento -c core.yaml")
 	bothStoreEvents() // The webhook bridge saves this event before it exits.
 	for _, name := range []string{"botpress", "core"} {
 		m.Until("systemd restarts the bridge "+name, func() bool {

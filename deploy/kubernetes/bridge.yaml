@@ -26,10 +26,12 @@ spec:
           image: ghcr.io/warpstreamlabs/bento:1.10.0
           args: [-c, /etc/bot-exporter/bridge/bento.yaml, --set, http.enabled=true]
           # To read from core NATS, use an image that also contains the nats command, and uncomment these lines.
+          # --wait restarts an idle pipe, because nats sub keeps running after it has given up reconnecting. Keep it above
+          # 10 minutes, or Kubernetes delays the restarts.
           # command:
           #   - sh
           #   - -c
-          #   - nats sub "$BRIDGE_SUBJECTS" --queue=bot-bridge --no-context --dump=- | (/bento "$@" --set input.type=stdin; kill 0)
+          #   - nats sub "$BRIDGE_SUBJECTS" --queue=bot-bridge --no-context --wait=15m --dump=- | (/bento "$@" --set input.type=stdin; kill 0)
           #   - sh
           env:
             - {name: GOMEMLIMIT, value: 460MiB}   # 90% of the memory limit
