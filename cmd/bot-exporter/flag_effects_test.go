@@ -103,7 +103,8 @@ func TestEveryFlagOfServe(t *testing.T) {
 		// of this function.
 		"nats.create-stream": TestServeWaitsForOrCreatesAMissingStream, "storage.path": TestSecondExporterCannotUseTheSameStorage, "on-stream-mismatch": TestServeWithEmbeddedNATSKeepsTotalsAcrossRestarts, "web.listen-address": TestServeExplainsThatTheWebAddressIsInUse,
 		"web.systemd-socket": TestEveryUsageError, "partition": TestPartitionedExportersCountEachEventOnce, "nats.partition-prefix": TestPartitionsCommandPrintsWorkingConfiguration, "nats.create-replicas": nil, "receive.prices.file": nil,
-		"web.report": TestReportPageCanBeDisabledOrProtected, "prometheus.url": TestReportPageReadsPrometheus,
+		"mapping.file": TestMappingLeavesTheTeamsStreamAlone,
+		"web.report":   TestReportPageCanBeDisabledOrProtected, "prometheus.url": TestReportPageReadsPrometheus,
 		"prometheus.selector": TestUnusablePrometheusSettingsOnlyCauseAWarning, "prometheus.config.file": TestUnusablePrometheusSettingsOnlyCauseAWarning,
 		"receive.chats": TestChatsAreDerivedOnlyForBotsNamedByFlag, "receive.chats.human-tool": TestChatsAreDerivedOnlyForBotsNamedByFlag,
 		"receive.chats.conversation-attribute": TestOwnAttributeNamesAreRead, "receive.chats.user-attribute": TestOwnAttributeNamesAreRead, "receive.version-attribute": TestOwnAttributeNamesAreRead,

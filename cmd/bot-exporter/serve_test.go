@@ -122,7 +122,7 @@ func TestServeWaitsForOrCreatesAMissingStream(t *testing.T) {
 		return status == 503 && text == "not ready: no_stream: stream does not exist: OTHER; "+
 			"name an existing stream with --nats.stream, or set --nats.jetstream-domain if it is in another JetStream domain; "+
 			"a new stream would answer any requests on its subjects before your bots do, so if your bots use their own subjects or "+
-			"format, convert their messages with the bridge in deploy/bridges/nats/README.md\n"
+			"format, read their messages with --mapping.file, as deploy/docs/how-to/read-your-own-json.md describes\n"
 	})
 	_, err = js.StreamInfo("OTHER")
 	require.Error(t, err)

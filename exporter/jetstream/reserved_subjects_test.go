@@ -22,7 +22,7 @@ func TestCreatingAStreamIsSuggestedOnlyForReservedSubjects(t *testing.T) {
 			_, err := newSource(t, nc, strings.Fields(subjects)...).Open(t.Context(), stream.Position{})
 			require.ErrorIs(t, err, stream.ErrNoStream)
 			assert.Equal(t, reserved, strings.Contains(err.Error(), "--nats.create-stream"), err)
-			assert.Equal(t, !reserved, strings.Contains(err.Error(), stream.BridgeAdvice), err)
+			assert.Equal(t, !reserved, strings.Contains(err.Error(), stream.MappingAdvice), err)
 		})
 	}
 }

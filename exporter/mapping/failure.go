@@ -31,6 +31,9 @@ func programFailure(reason event.Reason, format string, args ...any) *Failure {
 // firstValue matches a jq error from its first quoted value onward. jq truncates long values, so their end cannot be found reliably.
 var firstValue = regexp.MustCompile(`(?s) *(["(\[{]| [-\d]).*`)
 
+// undefinedFormat starts the only jq error that has an unquoted value.
+const undefinedFormat = "format not defined"
+
 // describe converts an error of the program.
 func (p *Program) describe(err error, input any) *Failure {
 	if errors.Is(err, errOutOfSteps) {
@@ -42,6 +45,12 @@ func (p *Program) describe(err error, input any) *Failure {
 		return programFailure(event.UnknownType, "called error%s", p.ownWords(raised.Value()))
 	}
 	text := strings.TrimSuffix(firstValue.ReplaceAllString(err.Error(), ""), ":")
+	if strings.HasPrefix(text, undefinedFormat) {
+		text = undefinedFormat
+	}
+	if isOnlyAFunctionName := !strings.Contains(text, " "); isOnlyAFunctionName {
+		text += " cannot be applied to its input"
+	}
 	if _, isArray := input.([]any); isArray && strings.HasSuffix(text, "object but got: array") {
 		text += "; to read each element of a batch, start the program with .[] |"
 	}
