@@ -37,13 +37,15 @@ nats:
   # BOT_EVENTS_0.
   stream: BOT_EVENTS
   # -- Subjects that are reserved for the exporter's events. Do not list subjects that your bots already use, because a
-  # stream answers requests before the bots do. For such subjects, see deploy/bridges/nats/README.md.
+  # stream answers requests before the bots do. To read such subjects, also set mapping. With a mapping, the chart
+  # ignores the default ["bot.events.>"], and the exporter reads the whole stream.
   subjects: ["bot.events.>"]
   # -- Subject prefix of the partitions. If you change the number of partitions, you must also choose a new prefix.
   partitionPrefix: bot.p
   # -- Create the stream with the recommended settings if it does not exist yet. A stream that is deleted later is not
   # re-created. The permissions in deploy/nats/users.conf do not allow the exporter to create the stream. If you use
-  # those permissions, create the stream yourself from deploy/nats/stream.json.
+  # those permissions, create the stream yourself from deploy/nats/stream.json. With a mapping, the exporter creates
+  # the stream only if you change nats.subjects.
   createStream: true
   # -- Number of JetStream replicas for a stream that the exporter creates: 1 to 5, or auto. auto means 3 in a cluster
   # of three or more servers, and 1 otherwise.
@@ -84,6 +86,11 @@ users:
   existingSecret: ""
   # -- Key in the Secret that contains the pseudonymization key.
   key: users.key
+
+# -- Text of a jq program that translates your bots' own JSON messages into events. To read it from a file, pass
+# `--set-file mapping=support.jq` to Helm. Changing it restarts the pods, which keep their counters. It cannot be
+# combined with partitions or the receiver. See deploy/docs/how-to/read-your-own-json.md.
+mapping: ""
 
 # -- Contents of the configuration file. If empty, the defaults apply. `bot-exporter check-config` prints every setting.
 # If you set log.level or checkpoint.interval here, they override the chart values log.level and checkpointInterval.

@@ -3,7 +3,7 @@ because the exporter rejects most repeated flags. */}}
 {{- define "bot-exporter.args" -}}
 {{- $args := include "bot-exporter.ownArgs" . | fromYamlArray }}
 {{- $flags := list }}
-{{- range concat $args (include "bot-exporter.natsFlags" .Values.nats | fromYamlArray) }}{{ $flags = append $flags (include "bot-exporter.flag" .) }}{{ end }}
+{{- range concat $args (include "bot-exporter.sourceFlags" . | fromYamlArray) }}{{ $flags = append $flags (include "bot-exporter.flag" .) }}{{ end }}
 {{- range .Values.extraArgs }}
 {{- $flag := include "bot-exporter.flag" . }}
 {{- if has $flag $flags }}{{ fail (printf "invalid extraArgs: the chart already sets --%s; remove the flag and use the corresponding chart value" $flag) }}{{ end }}
@@ -23,7 +23,8 @@ because the exporter rejects most repeated flags. */}}
 - --partition=auto/{{ . }}
 - {{ printf "--nats.partition-prefix=%s" $v.nats.partitionPrefix | quote }}
 {{- end }}
-{{- if $v.nats.createStream }}
+{{- /* With a mapping, the exporter can create a stream only if it is given the subjects. */}}
+{{- if and $v.nats.createStream (or (not $v.mapping) (include "bot-exporter.subjects" .)) }}
 - --nats.create-stream
 - --nats.create-replicas={{ $v.nats.createReplicas }}
 {{- end }}
@@ -45,22 +46,33 @@ because the exporter rejects most repeated flags. */}}
 - --log.format={{ $v.log.format }}
 {{- end }}
 
-{{/* Returns the NATS flags as environment variables, so that they also apply to commands run with kubectl exec. */}}
-{{- define "bot-exporter.natsEnv" -}}
-{{- range include "bot-exporter.natsFlags" . | fromYamlArray }}
+{{/* Returns the source flags as environment variables, so that they also apply to commands run with kubectl exec. */}}
+{{- define "bot-exporter.sourceEnv" -}}
+{{- range include "bot-exporter.sourceFlags" . | fromYamlArray }}
 - name: BOT_EXPORTER_{{ include "bot-exporter.flag" . | upper | replace "." "_" | replace "-" "_" }}
   value: {{ regexReplaceAll "^[^=]*=?" . "" | default "true" | quote }}
 {{- end }}
 {{- end }}
 
-{{/* Returns the flags for the NATS connection, the credentials and the stream. */}}
-{{- define "bot-exporter.natsFlags" }}
+{{/* Returns nats.subjects, separated by commas. With a mapping, the default counts as unset, so that the exporter reads the whole
+stream. A template cannot tell whether the user has set a value to its default. */}}
+{{- define "bot-exporter.subjects" -}}
+{{- $subjects := join "," .Values.nats.subjects }}
+{{- if not (and .Values.mapping (eq $subjects "bot.events.>")) }}{{ $subjects }}{{ end }}
+{{- end }}
+
+{{/* Returns the flags that every command needs to read the events: the mapping, the NATS connection, the credentials and the stream. */}}
+{{- define "bot-exporter.sourceFlags" }}
+{{- if .Values.mapping }}
+- --mapping.file=/etc/bot-exporter/config/mapping.jq
+{{- end }}
+{{- with .Values.nats }}
 {{- with .urls }}
 - {{ join "," . | printf "--nats.url=%s" | quote }}
 {{- end }}
 - {{ printf "--nats.stream=%s" .stream | quote }}
-{{- with .subjects }}
-- {{ join "," . | printf "--nats.subjects=%s" | quote }}
+{{- with include "bot-exporter.subjects" $ }}
+- {{ printf "--nats.subjects=%s" . | quote }}
 {{- end }}
 {{- with .inboxPrefix }}
 - {{ printf "--nats.inbox-prefix=%s" . | quote }}
@@ -94,5 +106,6 @@ because the exporter rejects most repeated flags. */}}
 {{- end }}
 {{- if .tls.first }}
 - --nats.tls-first
+{{- end }}
 {{- end }}
 {{- end }}

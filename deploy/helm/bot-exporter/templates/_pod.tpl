@@ -12,12 +12,12 @@
 {{- if and $limit (not (has "GOMEMLIMIT" $names)) }}
 {{- $env = prepend $env (dict "name" "GOMEMLIMIT" "value" (include "bot-exporter.memory" $limit)) }}
 {{- end }}
-{{- /* The NATS variables override extraEnv. They are listed last, so that they can refer to a variable in extraEnv as $(NAME). */}}
-{{- $nats := include "bot-exporter.natsEnv" .Values.nats | fromYamlArray }}
+{{- /* The source variables override extraEnv. They are listed last, so that they can refer to a variable in extraEnv as $(NAME). */}}
+{{- $source := include "bot-exporter.sourceEnv" . | fromYamlArray }}
 {{- $own := list }}
-{{- range $nats }}{{ $own = append $own .name }}{{ end }}
+{{- range $source }}{{ $own = append $own .name }}{{ end }}
 {{- range $env }}{{ if not (has .name $own) }}{{ $others = append $others . }}{{ end }}{{ end }}
-{{- $env = concat $others $nats }}
+{{- $env = concat $others $source }}
 {{- with $env }}{{ toYaml . }}{{ end }}
 {{- end }}
 
@@ -48,7 +48,7 @@
 {{- $mounts = append $mounts (dict "name" $name "mountPath" (printf "/etc/bot-exporter/%s" $name) "readOnly" true) }}
 {{- end }}
 {{- end }}
-{{- if $v.config }}
+{{- if or $v.config $v.mapping }}
 {{- $volumes = append $volumes (dict "name" "config" "configMap" (dict "name" (include "bot-exporter.fullname" .))) }}
 {{- $mounts = append $mounts (dict "name" "config" "mountPath" "/etc/bot-exporter/config" "readOnly" true) }}
 {{- end }}

@@ -2,6 +2,12 @@
 {{- fail "enabled is false, which works only if the chart is a dependency with the condition bot-exporter.enabled; add that condition to the parent chart, or do not install this chart" }}
 {{- end }}
 {{- $v := .Values }}
+{{- if and $v.mapping $v.partitions }}
+{{- fail (printf "invalid partitions: %d cannot be combined with mapping; set partitions to 0, or remove mapping and translate the messages with the bridge in deploy/bridges/nats" (int $v.partitions)) }}
+{{- end }}
+{{- if and $v.mapping ($v.receiver).enabled }}
+{{- fail "invalid receiver.enabled: the receiver cannot be combined with mapping, because it would publish its events to your stream; disable it, and install a second Helm release with its own stream for the receiver" }}
+{{- end }}
 {{- $volumes := include "bot-exporter.volumes" . | fromYaml }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -22,6 +28,7 @@ spec:
       labels: {{- include "bot-exporter.labelsWith" (dict "context" . "labels" $v.podLabels) | nindent 8 }}
       {{- $annotations := dict "kubectl.kubernetes.io/default-container" "bot-exporter" }}
       {{- if $v.config }}{{ $_ := set $annotations "checksum/config" (toYaml $v.config | sha256sum) }}{{ end }}
+      {{- if $v.mapping }}{{ $_ := set $annotations "checksum/mapping" (sha256sum $v.mapping) }}{{ end }}
       annotations: {{- mergeOverwrite $annotations ($v.podAnnotations | default dict) | toYaml | nindent 8 }}
     spec:
       serviceAccountName: {{ include "bot-exporter.serviceAccount" . }}
