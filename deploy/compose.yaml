@@ -6,6 +6,8 @@
 # 4222 (NATS) and 4318 (HTTP receiver for events). All ports are published only on the loopback address, which is why NATS
 # runs without authentication. Before you use this in production, see "Production checklist" in docs/how-to/install.md.
 #
+# To count your bots' own JSON messages on your NATS server, use compose.mapping.yaml instead.
+#
 # There are two optional profiles:
 #
 #   partitions  Adds a second simulator and four exporters that divide its events among themselves. Their metrics have the

@@ -75,7 +75,7 @@ func TestShippedEnvironmentVariablesExist(t *testing.T) {
 			seen++
 			assert.True(t, u.env[v], "%s: no setting %s", path, v)
 		}
-	}, ".env", ".service", "Dockerfile", "compose.yaml", "statefulset.yaml", "receiver.yaml", "chart.txt")
+	}, ".env", ".service", "Dockerfile", "compose.yaml", "compose.mapping.yaml", "statefulset.yaml", "receiver.yaml", "chart.txt")
 	assert.Greater(t, seen, 5)
 }
 
