@@ -357,8 +357,9 @@ $(TOOLS)/collector: $(call pinned_by,collector) .tools/collector/main.go
 
 # This target produces the figures in deploy/docs/reference/capacity.md.
 .PHONY: bench
-bench: $(TOOLS)/nats-server ## Measure speed, freshness, scrapes and memory
+bench: $(TOOLS)/nats-server $(TOOLS)/bento ## Measure speed, freshness, scrapes and memory
 	$(GO) test -run '^$$' -bench 'Speed|Restore' -benchtime 3x ./deploy/deploytest
+	BENTO=$(TOOLS)/bento $(GO) test -run '^$$' -bench Mapping -benchtime 1x ./deploy/deploytest
 	$(GO) test -run '^$$' -bench Freshness -benchtime 1000x ./deploy/deploytest
 	$(GO) test -run '^$$' -bench Capacity -benchtime 1x ./deploy/deploytest
 	$(GO) test -run '^$$' -bench ReportPage -benchtime 3x -timeout 30m ./deploy/deploytest

@@ -17,6 +17,7 @@ func newManual(app *kingpin.Application) *manual.Manual {
 		Examples: []manual.Example{
 			example("Try the exporter with simulated traffic.", "bot-exporter demo"),
 			example("Accept events over HTTP, without installing NATS.", "bot-exporter --nats.embedded --receive"),
+			example("Count the JSON that your bots already publish.", "bot-exporter --nats.stream=SUPPORT --mapping.file=support.jq"),
 			example("Find out why events are rejected.", "bot-exporter check --nats"),
 		},
 		Groups: []manual.Group{

@@ -64,6 +64,7 @@ func BenchmarkMapping(b *testing.B) {
 		b.ReportMetric(bridge/mapped.total, "bridged/mapped")
 		b.ReportMetric(small.count(b, few, withMapping...).megabytes, "MB-100k")
 		b.ReportMetric(mapped.megabytes, "MB-1M")
+		b.ReportMetric(own.megabytes, "MB-1M-events")
 	}
 }
 

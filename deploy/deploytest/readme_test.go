@@ -21,20 +21,21 @@ import (
 
 // readmeBlocks holds the README's shell blocks.
 type readmeBlocks struct {
-	demo, startEmbedded, sendEvent, startOnNATS, copyRules, copyDashboards string
+	demo, startEmbedded, sendEvent, startMapped, startOnNATS, copyRules, copyDashboards string
 }
 
 func readREADMEBlocks(t *testing.T) readmeBlocks {
 	t.Helper()
 	blocks := shellBlocks(t, "README.md")
-	require.Len(t, blocks, 6, "a test must run every shell block of the README")
+	require.Len(t, blocks, 7, "a test must run every shell block of the README")
 	return readmeBlocks{
 		demo:           blocks[0],
 		startEmbedded:  blocks[1],
 		sendEvent:      blocks[2],
-		startOnNATS:    blocks[3],
-		copyRules:      strings.ReplaceAll(blocks[4], " /etc/", " etc/"),
-		copyDashboards: fillPlaceholders(blocks[5]),
+		startMapped:    blocks[3],
+		startOnNATS:    blocks[4],
+		copyRules:      strings.ReplaceAll(blocks[5], " /etc/", " etc/"),
+		copyDashboards: fillPlaceholders(blocks[6]),
 	}
 }
 
@@ -196,6 +197,18 @@ grep '"title": "Bot overview"' ."$(sed -n 's/^ *path: //p' etc/grafana/provision
 	require.NotNil(t, problems, "the README announces a problem on the status page")
 	assert.Contains(t, problems[1], "the stream has fewer than 3 replicas")
 	assert.Equal(t, 1, strings.Count(problems[1], "<p>"), "the README must explain every problem: %s", problems[1])
+}
+
+func TestREADMECountsOwnJSON(t *testing.T) {
+	t.Parallel()
+	script := readerClone(t) + readerServers(t) + `export PATH="$PWD/bin:$PATH"
+nats stream add SUPPORT --subjects='support.>' --defaults
+nats pub support.shop.turn '{"conversation": {"id": 1}, "customer": 2}'
+cat > support.jq <<'END'
+` + inREADME(t, "(?s)```jq\n(.*?)```")[0] + "END\n"
+	out := pasted(t, script+readREADMEBlocks(t).startMapped+awaitUserMessage+printStatusPage)
+	assert.Contains(t, withoutTags(out), "Events counted 1 ")
+	assert.NotContains(t, out, `id="problems"`)
 }
 
 func TestREADMEShowsAShippedRule(t *testing.T) {
