@@ -76,11 +76,7 @@ func (b *budget) instrument(query *gojq.Query) []gojq.CompilerOption {
 		}
 	})
 	if multiplies {
-		definition, err := gojq.Parse(multiplyDefinition)
-		if err != nil {
-			panic("BUG: " + err.Error())
-		}
-		query.FuncDefs = append(definition.FuncDefs, query.FuncDefs...)
+		query.FuncDefs = append(mustParse(multiplyDefinition).FuncDefs, query.FuncDefs...)
 	}
 	return []gojq.CompilerOption{gojq.WithFunction("_charge", 0, 0, b.charge), gojq.WithFunction("_charge_repeat", 2, 2, b.chargeRepeat)}
 }

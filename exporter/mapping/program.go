@@ -65,7 +65,7 @@ func Parse(text string) (*Program, error) {
 	if err := p.checkDeterministic(query); err != nil {
 		return nil, err
 	}
-	if _, err := p.compile(&budget{}); err != nil {
+	if _, err := gojq.Compile(query, gojq.WithVariables([]string{subjectVariable, headerVariable})); err != nil {
 		return nil, p.locate(err)
 	}
 	return p, nil
@@ -97,16 +97,6 @@ func (p *Program) index(query *gojq.Query) {
 		}
 	})
 	visit(query, func(s *gojq.String) { p.literals = append(p.literals, s.Str) })
-}
-
-// compile returns code that charges its work to b.
-func (p *Program) compile(b *budget) (*gojq.Code, error) {
-	query, err := gojq.Parse(p.text)
-	if err != nil {
-		return nil, err
-	}
-	options := append(b.instrument(query), gojq.WithVariables([]string{subjectVariable, headerVariable}))
-	return gojq.Compile(query, options...)
 }
 
 // impureFunctions lists the built-in functions whose result does not depend on the message alone.

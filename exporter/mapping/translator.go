@@ -28,8 +28,7 @@ type Output struct {
 // Translator runs a program on messages. It is not safe for concurrent use.
 type Translator struct {
 	program *Program
-	code    *gojq.Code
-	budget  budget
+	jq      *interpreter
 	parser  jsonParser
 	encoder encoder
 	outputs []Output
@@ -38,13 +37,7 @@ type Translator struct {
 
 // NewTranslator returns a Translator whose events have the type prefix of cfg.
 func NewTranslator(p *Program, cfg event.Config) *Translator {
-	t := &Translator{program: p, encoder: newEncoder(cmp.Or(cfg.TypePrefix, event.DefaultTypePrefix))}
-	var err error
-	t.code, err = p.compile(&t.budget)
-	if err != nil {
-		panic("BUG: a valid program does not compile: " + err.Error())
-	}
-	return t
+	return &Translator{program: p, jq: newInterpreter(p), encoder: newEncoder(cmp.Or(cfg.TypePrefix, event.DefaultTypePrefix))}
 }
 
 // Reset lets the Translator reuse the memory of all payloads that it has returned.
@@ -59,6 +52,7 @@ func (t *Translator) Translate(m *stream.Message) ([]Output, *Failure) {
 	t.outputs = t.outputs[:0]
 	t.start = len(t.encoder.text)
 	if failure := t.translate(m); failure != nil {
+		t.jq.stop()
 		t.encoder.text = t.encoder.text[:t.start]
 		return nil, failure
 	}
@@ -79,14 +73,15 @@ func (t *Translator) translate(m *stream.Message) (failure *Failure) {
 	if t.program.calls[headerVariable] {
 		header = headerValues(m.Header)
 	}
-	t.budget.steps = baseSteps + stepsPerByte*len(m.Data)
+	t.jq.budget.steps = baseSteps + stepsPerByte*len(m.Data)
 	t.parser.reset(m.Data)
 	for {
 		input, err := t.parser.value()
 		if err != nil {
 			return notJSON()
 		}
-		if failure := t.collect(m, input, t.code.RunWithContext(&t.budget, input, subject, header)); failure != nil {
+		t.jq.start(subject, header, input)
+		if failure := t.collect(m, input); failure != nil {
 			return failure
 		}
 		if t.parser.atEnd() {
@@ -96,9 +91,9 @@ func (t *Translator) translate(m *stream.Message) (failure *Failure) {
 }
 
 // collect encodes the results of the program for one input.
-func (t *Translator) collect(m *stream.Message, input any, results gojq.Iter) *Failure {
+func (t *Translator) collect(m *stream.Message, input any) *Failure {
 	for {
-		result, ok := results.Next()
+		result, ok := t.jq.next()
 		if !ok {
 			return nil
 		}

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -20,7 +22,7 @@ import (
 // chat starts a program with the fields that every event of a chat needs.
 const chat = `{bot: "shop", channel: "web", chat: "c", user: "u"} + `
 
-func mustParse(t testing.TB, program string) *Program {
+func parseProgram(t testing.TB, program string) *Program {
 	t.Helper()
 	p, err := Parse(program)
 	require.NoError(t, err)
@@ -29,7 +31,7 @@ func mustParse(t testing.TB, program string) *Program {
 
 func decode(t *testing.T, program, message string) []Result {
 	t.Helper()
-	return NewDecoder(mustParse(t, program), event.Config{}).Decode(&stream.Message{Data: []byte(message)})
+	return NewDecoder(parseProgram(t, program), event.Config{}).Decode(&stream.Message{Data: []byte(message)})
 }
 
 // describeResults returns the data of each event, or the reason for its rejection.
@@ -90,7 +92,7 @@ func TestComputedNumbersStayExact(t *testing.T) {
 
 func TestTimes(t *testing.T) {
 	want := time.Date(2026, 3, 14, 9, 30, 5, 0, time.UTC)
-	p := mustParse(t, chat+`{type: "message.user", time: .}`)
+	p := parseProgram(t, chat+`{type: "message.user", time: .}`)
 	read := func(value string) (event.Event, bool) {
 		m := &stream.Message{Data: []byte(value)}
 		outputs, failure := NewTranslator(p, event.Config{}).Translate(m)
@@ -143,7 +145,7 @@ func TestMessagesWithSeveralValuesOrNone(t *testing.T) {
 }
 
 func TestSubjectAndHeaders(t *testing.T) {
-	d := NewDecoder(mustParse(t, chat+`{type: "custom", event: ({$subject, $header} | tojson)}`), event.Config{TypePrefix: "acme."})
+	d := NewDecoder(parseProgram(t, chat+`{type: "custom", event: ({$subject, $header} | tojson)}`), event.Config{TypePrefix: "acme."})
 	header := map[string][]string{"X-a": {"3"}, "X-A": {"1", "2"}, "B": {}}
 	assert.JSONEq(t, `{"subject":["a","b"],"header":{"x-a":"1"}}`, d.Decode(&stream.Message{Subject: "a.b", Header: header, Data: []byte("1")})[0].Event.Key)
 	assert.JSONEq(t, `{"subject":[],"header":{}}`, d.Decode(&stream.Message{Data: []byte("1")})[0].Event.Key)
@@ -189,7 +191,7 @@ func TestFailuresNameTheCauseButNoValues(t *testing.T) {
 		`range(10001) | {}`:                      "too_large: yielded more than 10000 events or 16 MiB for one message",
 		`(.text * 1e5) as $a | range(99) | {$a}`: "too_large: yielded more than 10000 events or 16 MiB for one message",
 	} {
-		translator := NewTranslator(mustParse(t, program), event.Config{})
+		translator := NewTranslator(parseProgram(t, program), event.Config{})
 		outputs, failure := translator.Translate(&stream.Message{Data: []byte(message)})
 		require.NotNil(t, failure, program)
 		assert.Equal(t, want, fmt.Sprintf("%s: %s", failure.Reason, failure.Text), program)
@@ -202,7 +204,7 @@ func TestLargeBatchStaysWithinTheLimits(t *testing.T) {
 	const entry = `{"chat":123456,"user":123456,"kind":"question"}`
 	const program = `.[] | {bot: "shop", channel: "web", chat, user} + if .kind == "start" then {type: "chat.started"}
 		elif .kind == "answer" then {type: "message.bot"} elif .kind == "question" then {type: "message.user"} else error end`
-	d := NewDecoder(mustParse(t, program), event.Config{})
+	d := NewDecoder(parseProgram(t, program), event.Config{})
 	results := d.Decode(&stream.Message{Data: []byte("[" + strings.Repeat(entry+",", maxEvents-1) + entry + "]")})
 	require.Len(t, results, maxEvents)
 	assert.Nil(t, results[maxEvents-1].Reject)
@@ -222,17 +224,53 @@ func TestProgramsBehaveAsInJQ(t *testing.T) {
 		query, err := gojq.Parse(program)
 		require.NoError(t, err)
 		want, _ := query.Run(nil).Next()
-		code, err := mustParse(t, program).compile(&budget{})
-		require.NoError(t, err)
-		got, _ := code.Run(nil, nil, nil).Next()
+		jq := newInterpreter(parseProgram(t, program))
+		jq.budget.steps = baseSteps
+		jq.start(nil, nil, nil)
+		got, _ := jq.next()
 		assert.Equal(t, want, got, program)
 	}
+}
+
+// A replica or a restarted exporter has translated other messages before.
+func TestResultsAndStepsDoNotDependOnEarlierMessages(t *testing.T) {
+	p := parseProgram(t, `def f: first(.n[]?, 0); . as $m ?// [$m] | [limit(2; .n[])] as $n | try (select(.e) | error) catch error, `+
+		chat+`{type: "custom", event: ([$m, $n, f] | tojson)}`)
+	messages := []string{`{"n":[1,2,3],"x":{"y":1}}`, `{"n":[],"e":1}`, `{"n":[4]} {"n":[5]}`, `{"n":[6]} {`, `{"n":1}`, `{"n":[]}`}
+	used := NewTranslator(p, event.Config{})
+	for _, text := range slices.Repeat(messages, 3) {
+		m := &stream.Message{Data: []byte(text)}
+		fresh := NewTranslator(p, event.Config{})
+		want, wantFailure := fresh.Translate(m)
+		got, failure := used.Translate(m)
+		assert.Equal(t, want, got, text)
+		assert.Equal(t, wantFailure, failure, text)
+		assert.Equal(t, fresh.jq.budget.steps, used.jq.budget.steps, text)
+	}
+}
+
+func TestMemoryDoesNotGrowWithTheMessages(t *testing.T) {
+	d := NewDecoder(parseProgram(t, `def f: [.a[] | . * 2]; `+chat+`{type: "message.user", topic: (f | first(.[]))}`), event.Config{})
+	heapAfter := func(messages int) float64 {
+		for i := range messages {
+			d.Reset()
+			d.Decode(&stream.Message{Data: fmt.Appendf(nil, `{"a":[%d],"key %[1]d":1}`, i)})
+		}
+		runtime.GC()
+		var stats runtime.MemStats
+		runtime.ReadMemStats(&stats)
+		return float64(stats.HeapAlloc)
+	}
+	const tolerance = 100_000 // bytes, which is 5 for each message
+	before := heapAfter(2000)
+	assert.Less(t, heapAfter(20_000), before+tolerance)
+	runtime.KeepAlive(d)
 }
 
 func FuzzTranslate(f *testing.F) {
 	f.Add([]byte(`{"type":"message.user","bot":"b","channel":"c","chat":1,"user":"\ud83d","time":"2026-03-14 09:30","id":1.5}`))
 	f.Add([]byte(`{"type":"llm.called","agent":{"id":[]},"agent.name":true,"cost":"1e3"} {"a":{"b":[null,{}]}}`))
-	translator := NewTranslator(mustParse(f, "."), event.Config{})
+	translator := NewTranslator(parseProgram(f, "."), event.Config{})
 	f.Fuzz(func(t *testing.T, message []byte) {
 		translator.Reset()
 		outputs, _ := translator.Translate(&stream.Message{Data: message})
