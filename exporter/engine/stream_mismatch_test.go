@@ -309,7 +309,7 @@ func TestMismatchErrorNamesRemedy(t *testing.T) {
 		"last_sequence": "its last sequence number is new, expected old; " + rebase,
 		"anchor":        "the message at the last counted position is new, expected old; " + rebase,
 		"subjects": "the subject filter is new, expected old; " +
-			"change --nats.subjects back, or restart with --on-stream-mismatch=reset to discard the totals",
+			"change --nats.subjects or --mapping.file back, or restart with --on-stream-mismatch=reset to discard the totals",
 	} {
 		t.Run(field, func(t *testing.T) {
 			err := &stream.Mismatch{Field: field, Want: "old", Have: "new"}

@@ -60,7 +60,7 @@ func (d *Decoder) Decode(m *stream.Message) []Result {
 	outputs, failure := d.translator.Translate(m)
 	for _, out := range outputs {
 		d.decodeEvent(nil, out.Payload)
-		if !out.hasOwnID {
+		if !out.HasOwnID {
 			d.results[len(d.results)-1].Event.ID = "" // A position cannot repeat, so deduplication need not spend memory on it.
 		}
 	}

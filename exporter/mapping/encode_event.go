@@ -36,7 +36,7 @@ func (e *encoder) encode(fields map[string]any, m *stream.Message, index int) (o
 	start := len(e.text)
 	e.text = append(e.text, `{"specversion":"1.0","source":"`+source+`","id":`...)
 	e.appendID(fields, m, index)
-	out.hasOwnID = !isAbsent(fields["id"])
+	out.HasOwnID = !isAbsent(fields["id"])
 	e.appendType(fields["type"])
 	if value := fields["time"]; !isAbsent(value) {
 		out.UnreadableTime = !e.appendTime(value)

@@ -28,12 +28,6 @@ func programFailure(reason event.Reason, format string, args ...any) *Failure {
 	return &Failure{Reject: event.Reject{Reason: reason, Field: FailedField}, Text: fmt.Sprintf(format, args...)}
 }
 
-// firstValue matches a jq error from its first quoted value onward. jq truncates long values, so their end cannot be found reliably.
-var firstValue = regexp.MustCompile(`(?s) *(["(\[{]| [-\d]).*`)
-
-// undefinedFormat starts the only jq error that has an unquoted value.
-const undefinedFormat = "format not defined"
-
 // describe converts an error of the program.
 func (p *Program) describe(err error, input any) *Failure {
 	if errors.Is(err, errOutOfSteps) {
@@ -44,17 +38,36 @@ func (p *Program) describe(err error, input any) *Failure {
 		// Programs call error for the messages that they do not know.
 		return programFailure(event.UnknownType, "called error%s", p.ownWords(raised.Value()))
 	}
-	text := strings.TrimSuffix(firstValue.ReplaceAllString(err.Error(), ""), ":")
-	if strings.HasPrefix(text, undefinedFormat) {
-		text = undefinedFormat
-	}
-	if isOnlyAFunctionName := !strings.Contains(text, " "); isOnlyAFunctionName {
-		text += " cannot be applied to its input"
-	}
+	text := withoutValues(err.Error())
 	if _, isArray := input.([]any); isArray && strings.HasSuffix(text, "object but got: array") {
 		text += "; to read each element of a batch, start the program with .[] |"
 	}
 	return programFailure(event.InvalidValue, "failed: %s", text)
+}
+
+var (
+	// firstValue matches a jq error from its first value onward. jq truncates long values, so their end cannot be found reliably.
+	firstValue = regexp.MustCompile(`(?s) *(["(\[{]| [-\d]).*`)
+	// laterType matches the type of a further value, as in `cannot add: string ("7") and number (1)`.
+	laterType = regexp.MustCompile(`\)( and| by:| cannot be applied to:) (null|boolean|number|string|array|object)\b`)
+)
+
+// withoutValues returns the words of a jq error, including the types of its values.
+func withoutValues(message string) string {
+	const undefinedFormat = "format not defined" // the only error whose value has no quotes
+	if strings.HasPrefix(message, undefinedFormat) {
+		return undefinedFormat
+	}
+	text := strings.TrimSuffix(firstValue.ReplaceAllString(message, ""), ":")
+	switch later := laterType.FindString(message); {
+	case later != "":
+		return text + later[1:]
+	case strings.HasSuffix(text, " applied to"):
+		return text + " its input"
+	case !strings.Contains(text, " "): // the name of a function with arguments
+		return text + " cannot be applied to its input"
+	}
+	return text
 }
 
 // ownWords formats the start of an error's value that is a string literal in the program. The rest may come from the message.

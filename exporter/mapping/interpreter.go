@@ -2,7 +2,7 @@ package mapping
 
 import "github.com/itchyny/gojq"
 
-// inputLoop runs a program on an endless sequence of inputs, as jq itself does. Starting gojq anew for each input would make the exporter
+// inputLoop runs a program on an endless sequence of inputs, as jq itself does. Restarting gojq for each input would make the exporter
 // a sixth slower, because gojq would allocate its stacks each time.
 const inputLoop = `_inputs as [$subject, $header, $_input, $_end] | ($_input | _program), $_end`
 

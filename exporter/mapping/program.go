@@ -88,6 +88,15 @@ func (p *Program) String() string {
 	return fmt.Sprintf("%x", sum[:4])
 }
 
+// NeedsNATS reports whether the program reads the subject or the headers, which a plain file lacks.
+func (p *Program) NeedsNATS() bool { return p.calls[subjectVariable] || p.calls[headerVariable] }
+
+// uppercaseHeader matches a lookup in $header whose name has an uppercase letter.
+var uppercaseHeader = regexp.MustCompile(`\$header(\.\w*[A-Z]\w*|\.?\[?"[^"]*[A-Z][^"]*"\]?)`)
+
+// UppercaseHeader returns the first lookup of a header that always gives null because its name is not in lowercase, or "".
+func (p *Program) UppercaseHeader() string { return uppercaseHeader.FindString(p.text) }
+
 // index fills p.calls and p.literals.
 func (p *Program) index(query *gojq.Query) {
 	visit(query, func(f *gojq.Func) { p.calls[f.Name] = true })

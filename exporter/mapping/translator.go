@@ -22,7 +22,7 @@ const (
 type Output struct {
 	Payload        []byte // a CloudEvent in structured mode
 	UnreadableTime bool   // the field time was left out, because it is not a time
-	hasOwnID       bool
+	HasOwnID       bool   // the program has set the field id
 }
 
 // Translator runs a program on messages. It is not safe for concurrent use.

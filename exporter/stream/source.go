@@ -119,7 +119,7 @@ func (m *Mismatch) Error() string {
 		subject = "the message at the last counted position"
 	case "subjects":
 		subject = "the subject filter"
-		remedy = "change --nats.subjects back, or restart with --on-stream-mismatch=reset to discard the totals"
+		remedy = "change --nats.subjects or --mapping.file back, or restart with --on-stream-mismatch=reset to discard the totals"
 	}
 	return fmt.Sprintf("stream does not match the checkpoint (%s): %s is %s, expected %s; %s; see deploy/docs/how-to/recovery.md",
 		m.Field, subject, m.Have, m.Want, remedy)

@@ -42,7 +42,7 @@ func TestMismatchNamesTheDifferenceAndTheRemedy(t *testing.T) {
 		"created":       "its creation time is 1, expected 2; " + restore,
 		"last_sequence": "its last sequence number is 1, expected 2; " + restore,
 		"anchor":        "the message at the last counted position is 1, expected 2; " + restore,
-		"subjects": "the subject filter is 1, expected 2; change --nats.subjects back, or restart with --on-stream-mismatch=reset to " +
+		"subjects": "the subject filter is 1, expected 2; change --nats.subjects or --mapping.file back, or restart with --on-stream-mismatch=reset to " +
 			"discard the totals",
 	} {
 		require.EqualError(t, &Mismatch{Field: field, Have: "1", Want: "2"},

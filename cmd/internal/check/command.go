@@ -40,7 +40,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		"If the file is a chat log (a table of messages), the command shows which column is used for what, and how many rows are "+
 		"skipped and why.\n\n"+
 		"With --mapping.file, the command tries the mapping on your bots' own messages. It shows an example of each event type, and the "+
-		"subjects that failed or yielded nothing.\n\n"+
+		"subjects that failed or yielded nothing. To see every occurrence of a problem, add --format=json.\n\n"+
 		"With --from, --to, --bot or --channel, only the matching events are reported. An event is always reported if it is too "+
 		"broken to tell whether it matches.\n\n"+
 		"For each service that sends traces, the command also shows the chats, users, messages, LLM calls and handovers that were "+
@@ -136,10 +136,11 @@ type checker struct {
 	kpis                    collectors.Config
 	writeErr                error            // the first failure to write to out
 	table                   *chatlog.Summary // nil unless the input is a table of messages
+	unmatchedSubjects       string           // explains why the stream has no messages on the subjects; may be empty
 	trial                   *mappingTrial    // nil unless a mapping translates the input
 	plainTextErr            error            // explains a file that looks like plain text; nil once an event is valid
 
-	abbreviate bool // whether to print only the first few repetitions of each mistake; true on a terminal
+	abbreviate bool // whether to print only the first few repetitions of each mistake; true on a terminal or with a mapping
 
 	// patternCounts counts how often each mistake was found. The key is the text of the finding
 	// without its quoted values, NATS subjects and numbers, so that repetitions of a mistake share
@@ -168,7 +169,7 @@ func (c *checker) run(w io.Writer, format string, check func() error) error {
 		return errors.Join(err, c.json.write(w, c.summaryJSON(err)))
 	}
 	c.out = w
-	c.abbreviate = cli.IsTerminal(w)
+	c.abbreviate = cli.IsTerminal(w) || c.trial != nil
 	if err := check(); err != nil {
 		return err
 	}
@@ -242,7 +243,9 @@ func (c *checker) checkStream(ctx context.Context, connection jetstream.Config, 
 	defer nc.Close()
 	var summaries tracesummary.Board
 	defer func() { c.services = summaries.Reports(time.Now()) }()
+	isEmpty := true
 	handle := func(m stream.Message) {
+		isEmpty = false
 		where := position{Sequence: m.Seq}
 		if !c.explainEach || c.json != nil {
 			where.Subject = m.Subject
@@ -262,7 +265,11 @@ func (c *checker) checkStream(ctx context.Context, connection jetstream.Config, 
 			c.tracedEvents = c.tracedEvents || time.Since(time.Unix(0, m.Time)) < tracesummary.Retention
 		}
 	}
-	return jetstream.ReadLast(ctx, nc, source, last, follow, handle)
+	err = jetstream.ReadLast(ctx, nc, source, last, follow, handle)
+	if err == nil && isEmpty {
+		c.unmatchedSubjects = explainEmptyStream(ctx, nc, source)
+	}
+	return err
 }
 
 // checkMessage prints the findings about a message, and returns its event.

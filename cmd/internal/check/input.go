@@ -5,8 +5,12 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/nats-io/nats.go"
+
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // checkFile checks a file of traces, a chat log or a file of events. It shows the progress if standard error is a terminal.
@@ -35,6 +39,21 @@ func (c *checker) checkFile(ctx context.Context, file *inputfile.File, stderr io
 		c.plainTextErr = file.PlainTextError()
 		return c.checkEvents(file.Content())
 	}
+}
+
+// explainEmptyStream returns the exporter's warning if the stream does not store the subjects, and "" otherwise.
+func explainEmptyStream(ctx context.Context, nc *nats.Conn, o jetstream.Options) (warning string) {
+	o.Report = func(r jetstream.Report) {
+		for _, advice := range r.Advice {
+			if advice.Setting == stream.AdviceSubjects {
+				warning = advice.Reason
+			}
+		}
+	}
+	if source, err := jetstream.NewSource(nc, o); err == nil {
+		_, _ = source.Check(ctx, stream.Position{}) // The check itself has succeeded, so a failure only costs the warning.
+	}
+	return warning
 }
 
 // lineEraser removes the progress bar from a terminal before each line of output.

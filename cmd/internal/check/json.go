@@ -178,9 +178,7 @@ func (c *checker) summaryJSON(failure error) summaryJSON {
 	s.Problems = append(s.Problems, c.clock.Warnings()...)
 	if t := c.trial; t != nil {
 		s.Mapping = &mappingJSON{t.messages, t.types, t.sortedSubjects()}
-		if text := t.zoneWarning(); text != "" {
-			s.Problems = append(s.Problems, text)
-		}
+		s.Problems = append(s.Problems, t.mistakes.warnings()...)
 	}
 	for i := range c.services {
 		r := &c.services[i]

@@ -25,9 +25,7 @@ type mappingTrial struct {
 	messages int
 	types    []typeTally
 	subjects map[string]*subjectTally
-
-	timed   int                   // messages that have both a stored time and an event with a time
-	offsets map[time.Duration]int // how many of them are off by each offset of a time zone
+	mistakes mappingMistakes
 }
 
 // typeTally counts the valid events of one type.
@@ -52,8 +50,9 @@ const maxSubjects = 10_000
 
 func newMappingTrial(p *mapping.Program, cfg event.Config) *mappingTrial {
 	return &mappingTrial{
-		translator: mapping.NewTranslator(p, cfg), subjects: map[string]*subjectTally{}, offsets: map[time.Duration]int{},
-		wording: strings.NewReplacer(" data.", " ", " "+cfg.TypePrefix, " ", `"`+cfg.TypePrefix, `"`, "and source are", "is"),
+		translator: mapping.NewTranslator(p, cfg), subjects: map[string]*subjectTally{}, mistakes: newMappingMistakes(p),
+		wording: strings.NewReplacer(" data.", " ", " "+cfg.TypePrefix, " ", `"`+cfg.TypePrefix, `"`, "and source are", "is",
+			"is {}", "is an object", "is []", "is an array"),
 	}
 }
 
@@ -68,6 +67,7 @@ func (c *checker) checkForeign(where position, m *stream.Message) {
 		c.checkEvent(where, eventfile.Message{Stored: m.Time}, &event.Event{}, []lint.Finding{finding})
 	}
 	var newest int64
+	hasIDs := false
 	for _, out := range outputs {
 		e, findings := c.Message(where.String(), nil, out.Payload)
 		for i := range findings {
@@ -84,9 +84,10 @@ func (c *checker) checkForeign(where position, m *stream.Message) {
 		}
 		t.addEvent(&e)
 		newest = max(newest, e.Time)
+		hasIDs = hasIDs || out.HasOwnID
 	}
 	t.addMessage(where, m.Subject, failed, len(outputs) == 0 && !failed)
-	t.addTimes(newest, m.Time)
+	t.mistakes.add(m, newest, hasIDs)
 }
 
 func (t *mappingTrial) addEvent(e *event.Event) {
@@ -133,40 +134,6 @@ func (t *mappingTrial) addMessage(where position, subject string, failed, ignore
 	}
 }
 
-// addTimes notes whether the newest event of a message looks like local time that was read as UTC. Both times are 0 if unknown.
-func (t *mappingTrial) addTimes(newest, stored int64) {
-	const (
-		zoneStep  = 30 * time.Minute
-		maxOffset = 14 * time.Hour
-		maxDelay  = 5 * time.Minute
-	)
-	if newest == 0 || stored == 0 {
-		return
-	}
-	t.timed++
-	ahead := time.Duration(newest - stored)
-	offset := ahead.Round(zoneStep)
-	if offset != 0 && offset.Abs() <= maxOffset && (ahead-offset).Abs() <= maxDelay {
-		t.offsets[offset]++
-	}
-}
-
-// zoneWarning returns a warning if most times are off by the same offset of a time zone, or "" otherwise.
-func (t *mappingTrial) zoneWarning() string {
-	for offset, n := range t.offsets {
-		if 2*n <= t.timed {
-			continue
-		}
-		direction := "ahead of"
-		if offset < 0 {
-			direction = "behind"
-		}
-		return fmt.Sprintf(`the times of %d of %s are %gh %s the times at which NATS stored them; a time without a zone is read as UTC, `+
-			`so add the time zone, as in time: (.ts + " Europe/Berlin")`, n, cli.Plural(t.timed, "message"), offset.Abs().Hours(), direction)
-	}
-	return ""
-}
-
 // sortedSubjects returns the subjects with the most messages first.
 func (t *mappingTrial) sortedSubjects() []*subjectTally {
 	list := make([]*subjectTally, 0, len(t.subjects))
@@ -196,7 +163,7 @@ func (c *checker) printTrial() {
 	c.printSubjects("These messages yielded nothing, so they are ignored:", func(s *subjectTally) (int, position) {
 		return s.Ignored, s.firstIgnored
 	})
-	if text := t.zoneWarning(); text != "" {
+	for _, text := range t.mistakes.warnings() {
 		c.printLine("Possible problem: %s.", text)
 	}
 }

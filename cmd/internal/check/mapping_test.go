@@ -51,6 +51,11 @@ func TestOutputForAMapping(t *testing.T) {
 	show("a file", file, "-", `^(line|The mapping|   )`)
 	show("a batch that the program does not split", `[{"e":"turn"}]`, "-", "")
 	show("a chat log", "timestamp,question,answer\n2026-03-09T10:00:00Z,hi,hello\n", "-", "mapping")
+	show("retries without IDs", strings.Repeat(`{"e":"survey","stars":1,"c":1,"t":1773050400}`+"\n", 3), "-", "repetition")
+	show("a repeated mistake", strings.Repeat(`{"e":"survey","stars":1,"c":{"id":1}}`+"\n", 5), "-", "object")
+	fmt.Fprintf(&out, "== no mapping\n%s", transcript(t, "", onStream, ""))
+	require.NoError(t, os.WriteFile(program, []byte(`$header["X-Type"] | split(".")`), 0o600))
+	show("a header in uppercase, in a plain file", "{}", "-", "null|empty")
 	require.NotContains(t, out.String(), "secret")
 	golden.File(t, "testdata/mapping.txt", out.String())
 }

@@ -86,6 +86,9 @@ func (c *checker) warnIfAllRejected(w io.Writer) {
 // printTotals prints the warnings about the input as a whole, and a last line with the totals.
 func (c *checker) printTotals(w io.Writer) {
 	c.warnIfAllRejected(w)
+	if c.unmatchedSubjects != "" {
+		fmt.Fprintf(w, "warning: %s\n", c.unmatchedSubjects)
+	}
 	if !c.explainEach { // With --explain, printSummary has already warned about the event times.
 		if text := c.clock.OrderWarning(); text != "" { // The other commands sort the file themselves.
 			fmt.Fprintf(w, "warning for replay: %s\n", text)
