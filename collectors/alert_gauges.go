@@ -20,6 +20,8 @@ var (
 		"1 or more while an open incident is much worse than it was before, and otherwise 0. That can happen twice in an incident.", Worsened)
 	IncidentStart = subjectGauge("bot_incident_start_timestamp_seconds",
 		"Estimated Unix time at which the open incident began or became much worse, or 0 if there is none.", Direction)
+	IncidentRecovery = subjectGauge("bot_incident_recovery_start_timestamp_seconds",
+		"Unix time since which the KPI of an open incident has probably been usual again, or 0 if it has not.", Direction)
 	IncidentObservations = subjectGauge("bot_incident_observations",
 		"Number of observations, such as chats or ratings, since the open incident began.", Direction)
 	IncidentObserved = subjectGauge("bot_incident_observed",
@@ -43,7 +45,7 @@ var (
 
 	alertGauges = []*metric.Def{
 		BaselineDeviation, BaselineLearning, IncidentStart, IncidentObservations, IncidentObserved, IncidentExpected, IncidentExplained,
-		IncidentWorsening, RecentRate, ThresholdApplies, Silence, SilenceUsual,
+		IncidentWorsening, IncidentRecovery, RecentRate, ThresholdApplies, Silence, SilenceUsual,
 	}
 )
 

@@ -238,6 +238,7 @@ func (p *profiles) admit(l *learner, pair metric.Pair, item string) *subject {
 func (p *profiles) create(l *learner, key subjectKey, start int64) *subject {
 	bot, channel := p.pairs.Labels(key.pair)
 	s := &subject{subjectKey: key, learner: l, start: start, Subject: p.monitor.Add(&l.Spec, bot, channel)}
+	s.Item = key.item
 	s.Whole = kpiOfOutcome[l.outcome]
 	p.add(s)
 	return s

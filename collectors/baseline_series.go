@@ -136,6 +136,7 @@ func (p *profiles) newFamilies() []*baselineFamily {
 		status(IncidentExpected, incidents, func(s baseline.Status) float64 { return s.Expected }),
 		// Readers take a start as the sign that the other facts exist.
 		status(IncidentStart, incidents, func(s baseline.Status) float64 { return float64(s.Start / int64(time.Second)) }),
+		status(IncidentRecovery, incidents, func(s baseline.Status) float64 { return float64(s.Recovering / int64(time.Second)) }),
 	}
 }
 

@@ -83,21 +83,32 @@ func TestIncidentShowsWithItsFactsAndCauseAlthoughNoMessageFollows(t *testing.T)
 func TestIncidentEndsAfterSevenDaysWithoutObservations(t *testing.T) {
 	for _, hasOtherMessages := range []bool{false, true} {
 		r := newTrainedRun(Defaults())
-		r.chat(100, time.Second, toolFailure...)
+		r.chat(100, time.Second, llmDownChat...)
 		idle := 7 * day
 		if hasOtherMessages {
 			r.chat(7*24, time.Hour, userMessage)
 			idle = 0
 		}
-		for d, subject := range map[*metric.Def]string{IncidentStart: "tool_errors search up", RecentRate: "tool_errors search"} {
+		for d, subject := range map[*metric.Def]string{IncidentStart: "llm_errors up", RecentRate: "llm_errors"} {
 			require.Contains(t, r.gauge(d, idle), subject)
 			require.NotContains(t, r.gauge(d, idle+time.Minute), subject)
 		}
 
 		r.chat(int(idle/time.Hour)+1, time.Hour, userMessage)
 		r.chat(2, time.Minute, healthyChat...)
-		require.NotContains(t, r.gauge(IncidentStart, 0), "tool_errors search up", "a new observation must not revive it")
+		require.NotContains(t, r.gauge(IncidentStart, 0), "llm_errors up", "a new observation must not revive it")
 	}
+}
+
+func TestIncidentOfAToolEndsOnlyIfChatsContinueWithoutIt(t *testing.T) {
+	const subject = "tool_errors search up"
+	r := newTrainedRun(Defaults())
+	r.chat(100, time.Second, toolFailure...)
+	require.Contains(t, r.gauge(IncidentStart, 7*day), subject, "the whole bot is silent")
+	r.chat(5*6, 10*time.Minute, userMessage, botMessage)
+	require.Contains(t, r.gauge(IncidentStart, 0), subject)
+	r.chat(3*6, 10*time.Minute, userMessage, botMessage)
+	require.NotContains(t, r.gauge(IncidentStart, 0), subject)
 }
 
 func TestGaugesDoNotDependOnRestartsOrScrapes(t *testing.T) {

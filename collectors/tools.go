@@ -33,7 +33,7 @@ var (
 // ToolErrorBaseline observes the calls to each tool.
 var ToolErrorBaseline = &Baseline{
 	Spec: baseline.Spec{
-		Name: "tool_errors", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Repeats: true, DoubtsBadStart: true,
+		Name: "tool_errors", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Repeats: true, DoubtsBadStart: true, MayRetire: true,
 		Threshold: baseline.Threshold{Value: 0.2, Window: time.Hour},
 	},
 	Per: []metric.Label{Tool}, Measures: []Measure{{KPI: ToolErrorRate}},

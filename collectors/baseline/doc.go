@@ -10,7 +10,8 @@
 //
 //   - CUSUM tests with three reference values propose when a change began, and a generalized likelihood
 //     ratio test decides whether it is an incident. See shift.go.
-//   - A second CUSUM test, in the opposite direction, ends the incident. See recovery.go.
+//   - A second CUSUM test, in the opposite direction, ends the incident. See recovery.go, and shared_recovery.go and
+//     quiet_hours.go for the evidence of other channels and earlier days.
 //   - While an incident is open, the same two tests compare the KPI with the incident's own level. See worsening.go.
 //   - A Poisson CUSUM test finds a rate or a volume that has fallen to almost zero. See collapse.go and volume.go.
 //

@@ -20,8 +20,19 @@ type Monitor struct {
 
 type kpiKey struct{ bot, channel, kpi string }
 
-// chatCounts stands for the name of the KPI that has [Spec.CountsChats].
-const chatCounts = "chats"
+// These stand for the names of the KPIs that have [Spec.CountsChats] and [Spec.Volume].
+const chatCounts, messageCounts = "chats", "messages"
+
+// names returns the names under which [Subject.sibling] finds the subjects of a KPI.
+func (spec *Spec) names() []string {
+	switch {
+	case spec.CountsChats:
+		return []string{spec.Name, chatCounts}
+	case spec.Volume:
+		return []string{spec.Name, messageCounts}
+	}
+	return []string{spec.Name}
+}
 
 // preview holds copies of the subjects that change if the monitor advances to a minute, as they will be then.
 type preview struct {
@@ -36,9 +47,8 @@ func (m *Monitor) Add(spec *Spec, bot, channel string) *Subject {
 	if m.channels == nil {
 		m.channels = map[kpiKey]*Subject{}
 	}
-	m.channels[kpiKey{bot, channel, spec.Name}] = s
-	if spec.CountsChats {
-		m.channels[kpiKey{bot, channel, chatCounts}] = s
+	for _, name := range spec.names() {
+		m.channels[kpiKey{bot, channel, name}] = s
 	}
 	return s
 }
@@ -51,9 +61,8 @@ func (s *Subject) sibling(kpi string) *Subject {
 // Remove forgets a subject and its incidents.
 func (m *Monitor) Remove(s *Subject) {
 	m.untrack(s)
-	delete(m.channels, kpiKey{s.bot, s.channel, s.spec.Name})
-	if s.spec.CountsChats {
-		delete(m.channels, kpiKey{s.bot, s.channel, chatCounts})
+	for _, name := range s.spec.names() {
+		delete(m.channels, kpiKey{s.bot, s.channel, name})
 	}
 }
 
@@ -89,6 +98,7 @@ func (m *Monitor) startMinute(minute int64) (opened bool) {
 
 	for _, s := range m.open {
 		s.expire(minute)
+		s.recoverWithPeers(minute)
 	}
 	for _, s := range m.open {
 		s.explain(minute)
@@ -174,9 +184,12 @@ func (s *Subject) isTroubled() bool { return s.HasHadIncident(0) || s.HasHadInci
 // HasHadIncident reports whether the test with the given index has ever found an incident.
 func (s *Subject) HasHadIncident(test int) bool { return s.detectors[test].incident.exists() }
 
-// expire closes the incidents of a subject that has had no observations for a week.
+// expire closes the incidents of a subject that has had no observations for a week, or that is no longer used.
 func (s *Subject) expire(minute int64) {
 	end := minuteOf(s.last) + maxIdle
+	if s.isNoLongerUsed(minute) {
+		end = min(end, minute-1)
+	}
 	for i := range s.detectors {
 		if d := &s.detectors[i]; d.incident.isOpen() && minute > end {
 			d.close(end)

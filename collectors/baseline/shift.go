@@ -10,12 +10,16 @@ var referenceValues = [...]float64{0.5, 1.2, 3}
 // minute. Both are 0 unless [Spec.Lags] is set.
 type overdue struct{ before, after float64 }
 
-// watchShift looks for a KPI that is higher than usual by more than chance and an ordinary bad day explain.
-func (d *detector) watchShift(latest *evidence, late overdue, spec *Spec) {
+// watchShift looks for a KPI that is higher than usual by more than chance and an ordinary bad day explain. It discards a
+// recovery for which the function isMisleading returns true.
+func (d *detector) watchShift(latest *evidence, late overdue, spec *Spec, isMisleading func(*incident) bool) {
 	minute := latest.since
 	if d.incident.isOpen() && d.incident.hasRecovered(latest) {
-		d.close(minute)
-		return
+		if !isMisleading(&d.incident) {
+			d.close(minute)
+			return
+		}
+		d.incident.relapse()
 	}
 	highest := 0.0
 	var clearest *evidence

@@ -37,6 +37,8 @@ type Spec struct {
 	Repeats bool
 	// DoubtsBadStart says that a subject that fails almost always from its start has an incident. See bad_start.go.
 	DoubtsBadStart bool
+	// MayRetire says that a subject without observations has been removed, as a tool can be, so that its incident is over.
+	MayRetire bool
 	// Presence says that the rate counts events that are supposed to happen, such as ratings per chat.
 	Presence bool
 	// Bursts says that one observation can be followed by many of those events, so the rate can exceed 1.

@@ -11,9 +11,10 @@ type Status struct {
 	Deviation float64
 
 	// The other fields are zero unless an incident is open.
-	Explained float64                // takes the place of Deviation if an incident of one of Spec.Causes explains this incident
-	Worsened  [MaxWorsenings]float64 // the deviation of each open worsening, unless the incident is explained
-	Start     int64                  // estimated, in Unix nanoseconds; it is the start of the latest open worsening, if any
+	Explained  float64                // takes the place of Deviation if an incident of one of Spec.Causes explains this incident
+	Worsened   [MaxWorsenings]float64 // the deviation of each open worsening, unless the incident is explained
+	Start      int64                  // estimated, in Unix nanoseconds; it is the start of the latest open worsening, if any
+	Recovering int64                  // the start of a recovery that is likely but not yet certain, in Unix nanoseconds; 0 if there is none
 	// These sums cover the time since the start, and are in the KPI's unit.
 	Observations, Observed, Expected float64
 }
@@ -49,6 +50,10 @@ func (s *Subject) status(test int) Status {
 		Observations: total.count,
 		Observed:     math.Round(total.count*scale.Best + unit*total.observed),
 		Expected:     total.count*scale.Best + unit*total.expected,
+	}
+	const likely = 0.4 // share of the evidence that ends an incident
+	if in := &d.incident; s.spec.Tests[test] != Collapse && in.recoveryProgress() > likely && !s.isClosedDesk(in) {
+		status.Recovering = in.recovery.since * int64(time.Minute)
 	}
 	if d.incident.explained {
 		status.Explained, status.Deviation = status.Deviation, 0

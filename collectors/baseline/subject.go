@@ -20,7 +20,9 @@ type Subject struct {
 	spec         *Spec
 	bot, channel string
 	// Whole names the KPI of the channel that includes this subject's failures, if the subject is a segment. The caller sets it.
-	Whole   string
+	Whole string
+	// Item names the tool, segment or evaluator, if any. The caller sets it.
+	Item    string
 	profile *Profile
 	frozen  bool // a snapshot refers to the profile, so it must be copied before it changes
 
@@ -149,11 +151,11 @@ func (s *Subject) judge() (opened bool) {
 	for i, test := range s.spec.Tests {
 		switch test {
 		case Worse:
-			s.detectors[i].watchShift(&latest, late, s.spec)
+			s.detectors[i].watchShift(&latest, late, s.spec, s.isClosedDesk)
 			opened = s.watchWorsenings(latest, late, &usual)
 		case Better:
 			mirrored := latest.mirrored()
-			s.detectors[i].watchShift(&mirrored, late, s.spec)
+			s.detectors[i].watchShift(&mirrored, late, s.spec, s.isClosedDesk)
 		case Collapse:
 			s.detectors[i].watchCollapse(latest, s.spec.collapseOf(&usual))
 		}

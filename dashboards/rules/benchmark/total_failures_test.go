@@ -62,6 +62,9 @@ var circumstances = []circumstance{
 	{name: "Small", chatsPerDay: 300},
 	{name: "Variable", changes: with(func(w *world) { w.swing = 0.5 })},
 	{name: "Side channel", changes: with(func(w *world) { w.sideChats, w.sideErrors = 30, oneIf(w.minute > outage.from-3*day) })},
+	{name: "Side channel recovers", changes: with(func(w *world) {
+		w.sideChats, w.sideErrors = 300, oneIf(lasting(outage.from, 3*hour).contains(w.minute))
+	})},
 	{name: "Open incident", milder: period{outage.from - 5*day, outage.from}},
 	{name: "Young", changes: with(pilot(outage.from-4*day, 0))},
 	{name: "Office hours", changes: with(officeDesk)},
