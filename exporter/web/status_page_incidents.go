@@ -34,8 +34,9 @@ type incidentTable struct {
 type incidentRow struct {
 	gaugeLabels
 	Since                         time.Time
-	Observations, Observed, Usual float64 // the last two are averages
-	Explained                     float64 // above 0 if another incident explains this incident
+	Recovering                    time.Time // zero unless a recovery has begun
+	Observations, Observed, Usual float64   // the last two are averages
+	Explained                     float64   // above 0 if another incident explains this incident
 }
 
 // gaugeLabels holds the label values of a series of a gauge such as [collectors.IncidentStart].
@@ -53,11 +54,21 @@ func newIncidentTable(families []metric.Family) *incidentTable {
 	observed := readGauge(families, collectors.IncidentObserved)
 	expected := readGauge(families, collectors.IncidentExpected)
 	explained := readGauge(families, collectors.IncidentExplained)
+	recovery := readGauge(families, collectors.IncidentRecovery)
 	var rows []incidentRow
 	for l, start := range readGauge(families, collectors.IncidentStart) {
-		if n := observations[l]; start > 0 {
-			rows = append(rows, incidentRow{l, time.Unix(int64(start), 0).UTC(), n, observed[l] / n, expected[l] / n, min(explained[l], 1)})
+		if start == 0 {
+			continue
 		}
+		n := observations[l]
+		row := incidentRow{
+			gaugeLabels: l, Since: time.Unix(int64(start), 0).UTC(),
+			Observations: n, Observed: observed[l] / n, Usual: expected[l] / n, Explained: min(explained[l], 1),
+		}
+		if recovery[l] > 0 {
+			row.Recovering = time.Unix(int64(recovery[l]), 0).UTC()
+		}
+		rows = append(rows, row)
 	}
 	slices.SortFunc(rows, func(a, b incidentRow) int {
 		if order := cmp.Or(cmp.Compare(a.Explained, b.Explained), a.Since.Compare(b.Since)); order != 0 {

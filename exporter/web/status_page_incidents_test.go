@@ -46,6 +46,13 @@ func TestStatusPageListsOpenIncidentsAndLearningBots(t *testing.T) {
 		"&lt;i&gt;shop|web|Evaluation score from tone is down|" + since + "|0.10|0.80|100|By another incident",
 		"&lt;i&gt;shop on web: CSAT",
 	}, lines)
+
+	recovery := start.Add(30 * time.Minute)
+	llm.Error = ""
+	send(100, recovery, llm) // Only a longer recovery ends the incident.
+	page = statusPageOf(t, list)
+	require.Contains(t, page, `LLM error rate is up<br><span class="good">Looks usual again since `+recovery.Format("2006-01-02 15:04"))
+	require.Equal(t, 1, strings.Count(page, "Looks usual again"))
 }
 
 func TestEveryTestedKPIHasATitle(t *testing.T) {
