@@ -1,6 +1,7 @@
 package main
 
 import (
+	"html"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -80,11 +81,16 @@ func TestDemoPrintsCommandsThatFindTheBadRelease(t *testing.T) {
 	}
 	require.Regexp(t, `(?s)Likely cause: tool "orders".*The bot shop had a release at \S+ 20:00 MST`, paste("why", 0))
 	require.Regexp(t, `Containment rate .* worse\n`, paste("verdict", 3))
+	require.Regexp(t, `Likely cause: [^\n]*(?i:account)`, paste("why BotToolErrorsHigh", 0))
 
-	d.Ready()
 	_, page := d.Get("/")
+	require.Contains(t, page, "Tool error rate of accounts is up")
+	link := regexp.MustCompile(`<a href="(report\?bot=bank&amp;channel=\w+&amp;from=[^"]+)">`).FindStringSubmatch(page)
+	require.NotNil(t, link, "each incident must link to its period")
+	_, report := d.Get("/" + html.UnescapeString(link[1]) + "&format=csv")
+	require.Regexp(t, `Tools,[^\n]*accounts`, report)
 	require.Contains(t, page, ">shop<")
-	incidents := regexp.MustCompile(`(?s)<section id="incidents">.*?</section>`) // the bad release can cause some
+	incidents := regexp.MustCompile(`(?s)<section id="incidents">.*?</section>`)
 	require.NotContains(t, incidents.ReplaceAllString(page, ""), `class="bad"`)
 	require.Equal(t, 0, p.Stop(os.Interrupt))
 	require.Empty(t, p.Err.String())

@@ -36,6 +36,7 @@ type daemon struct {
 	embedded      *embedded.Config             // NATS server to start; nil when using an external server
 	broker        *embedded.Server             // the embedded server, once it runs
 	onBroker      func(*embedded.Server) error // called when the embedded server is up, before the stream is read; may be nil
+	onReady       func()                       // called once the engine has caught up; may be nil
 	nats          jetstream.Config
 	source        jetstream.Options
 	tick          time.Duration // interval between heartbeat messages (--nats.tick); 0 disables them
@@ -126,6 +127,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	background.Go(func() { d.publishTicks(ctx, source, eng) })
 	background.Go(func() { d.reloadOnSignal(ctx, hangups, eng) })
 	background.Go(func() { relaxGC(ctx, func() bool { return eng.Status().CaughtUp }) })
+	background.Go(func() { d.announceReady(ctx, eng) })
 
 	err = d.runEngine(ctx, eng, source)
 	stop()
@@ -195,6 +197,21 @@ func (d *daemon) runEngine(ctx context.Context, eng *engine.Engine, source strea
 		end()
 	})
 	return eng.Run(engineCtx, source)
+}
+
+// announceReady calls d.onReady as soon as the engine serves the KPIs.
+func (d *daemon) announceReady(ctx context.Context, eng *engine.Engine) {
+	if d.onReady == nil {
+		return
+	}
+	for !eng.Status().ServesKPIs() {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(pollInterval):
+		}
+	}
+	d.onReady()
 }
 
 // reloadConfig rereads the configuration, and lists the changed settings that need a restart.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"net"
 	"os"
 	"syscall"
@@ -13,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
@@ -25,8 +27,8 @@ func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("demo", "Run the exporter with simulated traffic.\n\n"+
 		"The demo runs a NATS server, the exporter and two simulated bots (for a shop and a bank) in one process. It starts with "+
 		"three months of simulated history, and then continues with live traffic. Last week had a bad release and an outage of an "+
-		"LLM provider, and one segment of the shop's users often needs a human agent. The demo prints the address of the report and "+
-		"the commands that investigate the release. "+
+		"LLM provider, and one segment of the shop's users often needs a human agent. An incident that began a few hours ago is still open. "+
+		"The demo prints the address of the report and the commands that investigate these problems. "+
 		"All data is deleted when the demo stops.")
 	settings := cli.AddSettingFlags(cmd)
 	logs := cli.AddLogFlags(cmd, "warn")
@@ -88,17 +90,20 @@ func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 		d.onBroker = func(broker *embedded.Server) error {
 			story := newDemoStory(time.Now().In(d.cfg.KPIs.Session.Location))
 			sim := story.simulator(*seed, *chats)
-			if err := d.storeHistory(ctx, broker, sim, story); err != nil {
+			if err := d.storeHistory(ctx, broker, story.history(sim, *chats)); err != nil {
 				return err
 			}
 			sim.SetSteadyRate(*chats * *speed)
-			d.printDemoGuide(std.Out, story, broker.URL(), settings)
+			d.onReady = func() { d.printDemoGuide(std.Out, story, broker.URL(), settings) }
 			live.Go(func() error {
 				err := d.publishTraffic(ctx, broker.URL(), sim)
 				cancel(err)
 				return err
 			})
 			return nil
+		}
+		if cli.IsTerminal(std.Err) {
+			fmt.Fprintln(std.Err, "Simulating and counting three months of chats...")
 		}
 		err = d.run(ctx)
 		cancel(nil)
@@ -108,13 +113,13 @@ func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 
 // storeHistory creates the stream with the simulated events up to the end of the story's history.
 // The events get their simulated stored times, as if the stream had existed all along.
-func (d *daemon) storeHistory(ctx context.Context, broker *embedded.Server, sim *simulate.Simulator, story demoStory) error {
+func (d *daemon) storeHistory(ctx context.Context, broker *embedded.Server, history iter.Seq2[time.Time, *event.Event]) error {
 	settings := *d.source.Create
 	settings.MaxEventSize = d.cfg.Events.MaxSize
 	settings.MaxAge = demoRetention
 	return broker.Restore(ctx, settings.Config(), func(yield func(embedded.Message) bool) {
 		var data []byte
-		for at, e := range sim.Until(story.now) {
+		for at, e := range history {
 			data = e.AppendJSON(data[:0], d.cfg.Events.TypePrefix)
 			if !yield(embedded.Message{Subject: simulate.Subject(e.Bot, e.Channel), Stored: at, Data: data}) {
 				return

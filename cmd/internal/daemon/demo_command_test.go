@@ -34,7 +34,7 @@ func TestDemoStoresItsHistoryAndPrintsItsAddresses(t *testing.T) {
 	zone, err := time.LoadLocation("Asia/Tokyo")
 	require.NoError(t, err)
 	date := output.find(t, `--to=(\S+)`)
-	sunday, err := time.ParseInLocation(time.DateOnly, date, zone)
+	thursday, err := time.ParseInLocation(time.DateOnly, date, zone)
 	require.NoError(t, err)
 	assert.Equal(t, []string{fmt.Sprintf("  %s verdict --bot=shop --to=%s --time.zone=Asia/Tokyo --config.file=%s --nats.url=%s",
 		cli.SuggestedProgram(), date, file, natsURL)}, output.lines(" verdict "))
@@ -46,12 +46,12 @@ func TestDemoStoresItsHistoryAndPrintsItsAddresses(t *testing.T) {
 	info := streamInfo(t, js, "BOT_EVENTS")
 	assert.Equal(t, 110*oneDay, info.Config.MaxAge)
 	assert.GreaterOrEqual(t, info.Config.MaxMsgSize, int32(200_000))
-	story := newDemoStory(sunday.Add(oneDay))
-	var untilMonday uint64
-	for range story.simulator(7, 0.02).Until(story.now) {
-		untilMonday++
+	story := newDemoStory(thursday.Add(4 * oneDay))
+	var untilSunday uint64
+	for range story.simulator(7, 0.02).Until(story.incident.At) {
+		untilSunday++
 	}
-	assert.GreaterOrEqual(t, info.State.Msgs, untilMonday)
+	assert.GreaterOrEqual(t, info.State.Msgs, untilSunday)
 	first, err := js.GetMsg("BOT_EVENTS", 1)
 	require.NoError(t, err)
 	at, e := story.simulator(7, 0.02).Next()

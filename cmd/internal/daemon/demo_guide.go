@@ -12,13 +12,21 @@ import (
 
 const demoGuide = `Open the report: http://%[1]s/report
 
-It shows last week for two simulated bots. On Tuesday, the LLM provider of the bot bank had an outage.
-On Thursday, the bot shop had a bad release. To investigate the release, run in another terminal:
+It shows last week for two simulated bots. On Monday, the bot shop had a bad release. On Friday, the LLM
+provider of the bot bank had an outage. To investigate the release, run in another terminal:
 
   %[2]s why 'Containment rate' %[3]s
   %[2]s verdict %[3]s
 
 The report's Segments table shows that the shop's "` + demoProblemSegment + `" users often need a human agent.
+
+An incident is open now: http://%[1]s/#incidents
+
+Since a release of the bot bank at %[6]s, its tool %[7]q has been failing. To see the alert BotToolErrorsHigh
+fire, run "make prometheus" in the project's clone. To find the cause, run:
+
+  %[2]s why BotToolErrorsHigh %[8]s
+
 The demo now continues with live traffic.
 
   Status page    http://%[1]s/
@@ -29,9 +37,12 @@ The demo now continues with live traffic.
 Press Ctrl-C to stop.
 `
 
-// printDemoGuide prints the demo's addresses and the commands that investigate the bad release.
+// printDemoGuide prints the demo's addresses and the commands that investigate the story's problems.
 func (d *daemon) printDemoGuide(w io.Writer, story demoStory, natsURL string, settings *cli.SettingFlags) {
 	connection := cli.ConnectionFlags(jetstream.Config{URLs: []string{natsURL}}, d.source)
-	flags := strings.Join(slices.Concat(story.releaseFlags(), settings.SuggestedFlags(d.cfg), connection), " ")
-	fmt.Fprintf(w, demoGuide, d.listener.Addr(), cli.SuggestedProgram(), flags, d.webOptions.SendCommand, natsURL)
+	flags := func(first []string) string {
+		return strings.Join(slices.Concat(first, settings.SuggestedFlags(d.cfg), connection), " ")
+	}
+	fmt.Fprintf(w, demoGuide, d.listener.Addr(), cli.SuggestedProgram(), flags(story.releaseFlags()), d.webOptions.SendCommand, natsURL,
+		story.incident.At.Format("15:04 MST"), story.incident.Tool, flags(story.incidentFlags()))
 }

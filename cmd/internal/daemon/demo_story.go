@@ -1,9 +1,12 @@
 package daemon
 
 import (
+	"iter"
 	"math"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
@@ -19,6 +22,8 @@ const (
 	demoUsers = 30_000
 	// demoRetention is the demo stream's maximum age. It exceeds the longest history, which is 99 days.
 	demoRetention = 110 * 24 * time.Hour
+	// demoIncidentAge is the age of the open incident when the demo starts.
+	demoIncidentAge = 4 * time.Hour
 	// demoProblemSegment is the shop bot's segment whose users often need a human agent, and
 	// demoProblemHandoverShare is the share of their chats in which they do.
 	demoProblemSegment       = "business"
@@ -28,11 +33,13 @@ const (
 // demoStory is the schedule of the demo's history. The history covers last month and the month
 // before, with which the report compares it. Two things went wrong last week: the LLM provider of the
 // bank bot failed for an afternoon, and a release of the shop bot broke a tool for several days.
+// A few hours ago, a release of the bank bot broke another tool, which is still failing.
 type demoStory struct {
 	start, now             time.Time // the range of the history
 	growthEnd              time.Time // the traffic is steady from the week before last, so that the default report shows no growth
 	release                simulate.BadRelease
 	outageStart, outageEnd time.Time
+	incident               simulate.BadRelease // has not been rolled back
 }
 
 // newDemoStory returns the story that ends at now. Weeks and hours follow the time zone of that argument.
@@ -43,15 +50,18 @@ func newDemoStory(now time.Time) demoStory {
 		return time.Date(now.Year(), now.Month(), now.Day()-sinceMonday-7+day, hour, 0, 0, 0, now.Location())
 	}
 	// The release is in the shop's busiest hour, so that why has enough chats to date the problem
-	// precisely and to connect it with the release.
-	const tuesday, thursday, sunday = 1, 3, 6
+	// precisely and to connect it with the release. Its incidents have three days to end.
+	const monday, thursday, friday = 0, 3, 4
 	// The month before last begins at most 12 weeks before last week, and an extra day puts the stream's
 	// first event before it. Because the distance is fixed, a seed gives the same story every week.
 	const firstDay = -12*7 - 1
 	return demoStory{
 		start: lastWeek(firstDay, 0), now: now, growthEnd: lastWeek(-7, 0),
-		release:     simulate.BadRelease{Bot: "shop", Tool: "orders", At: lastWeek(thursday, 20), Rollback: lastWeek(sunday, 23)},
-		outageStart: lastWeek(tuesday, 12), outageEnd: lastWeek(tuesday, 17),
+		release:     simulate.BadRelease{Bot: "shop", Tool: "orders", At: lastWeek(monday, 20), Rollback: lastWeek(thursday, 23)},
+		outageStart: lastWeek(friday, 12), outageEnd: lastWeek(friday, 17),
+		incident: simulate.BadRelease{
+			Bot: "bank", Tool: "accounts", At: now.Add(-demoIncidentAge).Truncate(time.Minute), Rollback: now.Add(demoRetention),
+		},
 	}
 }
 
@@ -65,9 +75,30 @@ func (s demoStory) releaseFlags() []string {
 func (s demoStory) simulator(seed uint64, chatsPerHour float64) *simulate.Simulator {
 	return simulate.New(simulate.Config{
 		Seed: seed, Start: s.start, Location: s.now.Location(), ChatsPerHour: min(chatsPerHour, demoChatsPerHour),
-		Users: demoUsers, Punctual: true, BadReleases: []simulate.BadRelease{s.release}, Adjust: s.adjust, PeakLoad: 1,
+		Users: demoUsers, Punctual: true, BadReleases: []simulate.BadRelease{s.release, s.incident}, Adjust: s.adjust, PeakLoad: 1,
 		SegmentHandoverShares: map[string]float64{demoProblemSegment: demoProblemHandoverShare},
 	})
+}
+
+// history returns the events up to s.now. During the open incident, the traffic is as high as in a busy hour, so that the incident
+// is detected at night too.
+func (s demoStory) history(sim *simulate.Simulator, chatsPerHour float64) iter.Seq2[time.Time, *event.Event] {
+	const busyHour = 2.5 // compared with the average
+	return func(yield func(time.Time, *event.Event) bool) {
+		for _, end := range []time.Time{s.incident.At, s.now} {
+			for at, e := range sim.Until(end) {
+				if !yield(at, e) {
+					return
+				}
+			}
+			sim.SetSteadyRate(busyHour * min(chatsPerHour, demoChatsPerHour))
+		}
+	}
+}
+
+// incidentFlags returns the flags that point why at the open incident.
+func (s demoStory) incidentFlags() []string {
+	return []string{"--bot=" + s.incident.Bot, input.TimeFlag("from", s.incident.At)}
 }
 
 // adjust lowers the traffic of the early weeks, and replaces the simulator's frequent short provider

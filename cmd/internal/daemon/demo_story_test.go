@@ -17,6 +17,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
@@ -37,7 +39,7 @@ func TestDemoStoryCoversLastWeekAndLastMonthOnEveryDay(t *testing.T) {
 				_, week := at.ISOWeek()
 				require.Equal(t, lastWeek, week, "%v must be in the week before %v", at, now)
 			}
-			weekBeforeLast := s.release.At.AddDate(0, 0, -10) // on Monday at 20:00
+			weekBeforeLast := s.release.At.AddDate(0, 0, -7) // on Monday at 20:00
 			require.WithinDuration(t, weekBeforeLast, s.growthEnd, 21*time.Hour, "on %v, the report's two weeks must have no growth", now)
 			monthBeforeLast := time.Date(now.Year(), now.Month()-2, 1, 0, 0, 0, 0, zone)
 			require.Greater(t, monthBeforeLast.Sub(s.start), 22*time.Hour, "on %v, the history must start before the two months", now)
@@ -49,7 +51,7 @@ func TestDemoStoryCoversLastWeekAndLastMonthOnEveryDay(t *testing.T) {
 func TestDemoHistoryIsBoundedAtAnyRate(t *testing.T) {
 	testutil.Slow(t)
 	story, events := newDemoStory(time.Date(2026, 3, 15, 23, 59, 0, 0, time.UTC)), 0 // The history is longest on Sunday night.
-	for range story.simulator(1, 1e9).Until(story.now) {
+	for range story.history(story.simulator(1, 1e9), 1e9) {
 		events++
 		require.Less(t, events, 380_000)
 	}
@@ -59,7 +61,7 @@ func TestDemoHistoryIsBoundedAtAnyRate(t *testing.T) {
 func TestReportWhyAndVerdictFindTheDemoStory(t *testing.T) {
 	testutil.Slow(t)
 	for seed, c := range []struct{ zone, now string }{
-		{"UTC", "2025-03-17 00:00:01"},              // Monday, when last week has only just ended
+		{"UTC", "2025-03-17 00:00:01"},              // Monday, when last week has only just ended; it has the default seed
 		{"UTC", "2025-07-01 09:00:00"},              // Tuesday
 		{"Europe/Berlin", "2025-04-02 14:00:00"},    // Wednesday, after the change to summer time
 		{"Asia/Tokyo", "2025-07-31 18:00:00"},       // Thursday
@@ -77,8 +79,17 @@ func TestReportWhyAndVerdictFindTheDemoStory(t *testing.T) {
 			require.NoError(t, err)
 			story := newDemoStory(now)
 			var events []byte
-			for at, e := range story.simulator(uint64(seed), demoChatsPerHour).Until(now) {
+			cfg := collectors.Defaults()
+			cfg.Session.Location = zone
+			set := collectors.New(cfg)
+			for at, e := range story.history(story.simulator(uint64(seed+1), demoChatsPerHour), demoChatsPerHour) {
 				events = append(simulate.AppendLine(events, at, e, ""), '\n')
+				set.Apply(at.UnixNano(), e, nil)
+			}
+			open := openIncidents(set, now)
+			assert.Contains(t, strings.Join(open, "\n"), " tool_errors accounts ")
+			for _, labels := range open {
+				assert.Regexp(t, "^bank ", labels, "the incidents of last week must have ended")
 			}
 			file := filepath.Join(t.TempDir(), "events.ndjson")
 			require.NoError(t, os.WriteFile(file, events, 0o600))
@@ -96,7 +107,7 @@ func TestReportWhyAndVerdictFindTheDemoStory(t *testing.T) {
 			}
 			day := func(n int) string { return story.release.At.AddDate(0, 0, n).Format(time.DateOnly) }
 
-			lastWeek := run(reportcmd.Command, 0, "--from="+day(-3), "--to="+day(3))
+			lastWeek := run(reportcmd.Command, 0, "--from="+day(0), "--to="+day(6))
 			require.Regexp(t, `lower than in the other segments for\s+`+demoProblemSegment+`\s+\([^)]*\)\.`, lastWeek)
 			_, worse, _ := strings.Cut(lastWeek, "SIGNIFICANTLY WORSE")
 			worse, _, _ = strings.Cut(worse, "\n\n")
@@ -110,10 +121,27 @@ func TestReportWhyAndVerdictFindTheDemoStory(t *testing.T) {
 			require.Contains(t, judgment, "since "+story.release.At.UTC().Format(time.RFC3339))
 			require.Regexp(t, `Containment rate .* worse\n`, judgment)
 
+			require.Regexp(t, `Likely cause: [^\n]*(?i:account)`, run(why.Command, 0, append(story.incidentFlags(), "BotToolErrorsHigh")...))
+
 			// The output of why suggests a verdict command without --to.
 			require.Regexp(t, `Containment rate .* worse\n`, run(verdict.Command, 3, "--bot=shop"))
 		})
 	}
+}
+
+// openIncidents returns the labels of the open incidents.
+func openIncidents(set *collectors.Set, now time.Time) (open []string) {
+	set.AnticipateIncidents(now.UnixNano())
+	for _, f := range set.Families() {
+		if gauge, ok := f.(metric.Scalars); ok && f.Def() == collectors.IncidentStart {
+			for i, start := range gauge.Read(nil, now.UnixNano()) {
+				if start > 0 {
+					open = append(open, strings.Join(f.Labels(nil, i), " "))
+				}
+			}
+		}
+	}
+	return open
 }
 
 func TestDemoStoryHasItsSchedule(t *testing.T) {
@@ -122,10 +150,11 @@ func TestDemoStoryHasItsSchedule(t *testing.T) {
 	story := newDemoStory(march(18, 9)) // a Wednesday
 	require.Equal(t, demoStory{
 		start: time.Date(2025, 12, 14, 0, 0, 0, 0, zone), now: march(18, 9), growthEnd: march(2, 0),
-		release:     simulate.BadRelease{Bot: "shop", Tool: "orders", At: march(12, 20), Rollback: march(15, 23)},
-		outageStart: march(10, 12), outageEnd: march(10, 17),
+		release:     simulate.BadRelease{Bot: "shop", Tool: "orders", At: march(9, 20), Rollback: march(12, 23)},
+		outageStart: march(13, 12), outageEnd: march(13, 17),
+		incident: simulate.BadRelease{Bot: "bank", Tool: "accounts", At: march(18, 5), Rollback: march(18+110, 9)},
 	}, story)
-	assert.Equal(t, []string{"--bot=shop", "--to=2026-03-15"}, story.releaseFlags())
+	assert.Equal(t, []string{"--bot=shop", "--to=2026-03-12"}, story.releaseFlags())
 
 	usual := simulate.Behavior{ModelErrorShare: 0.005}
 	outage := simulate.Behavior{ModelErrorShare: 0.95, Latency: 4}
@@ -136,11 +165,11 @@ func TestDemoStoryHasItsSchedule(t *testing.T) {
 	}{
 		{march(2-14, 0), "shop", simulate.Behavior{ModelErrorShare: 0.005, Load: 0.64}},
 		{march(2, 0), "shop", usual},
-		{march(10, 11), "bank", usual},
-		{march(10, 12), "bank", outage},
-		{march(10, 16), "bank", outage},
-		{march(10, 12), "shop", usual},
-		{march(10, 17), "bank", usual},
+		{march(13, 11), "bank", usual},
+		{march(13, 12), "bank", outage},
+		{march(13, 16), "bank", outage},
+		{march(13, 12), "shop", usual},
+		{march(13, 17), "bank", usual},
 	} {
 		var got simulate.Behavior
 		story.adjust(c.at, c.bot, "web", &got)
@@ -155,7 +184,7 @@ func TestDemoSimulatorFollowsTheStoryAtALimitedRate(t *testing.T) {
 		got := story.simulator(7, requested)
 		want := simulate.New(simulate.Config{
 			Seed: 7, Start: story.start, Location: story.now.Location(), ChatsPerHour: rate, Users: 30_000, Punctual: true, PeakLoad: 1,
-			BadReleases: []simulate.BadRelease{story.release}, Adjust: story.adjust, SegmentHandoverShares: map[string]float64{"business": 0.6},
+			BadReleases: []simulate.BadRelease{story.release, story.incident}, Adjust: story.adjust, SegmentHandoverShares: map[string]float64{"business": 0.6},
 		})
 		next := func(sim *simulate.Simulator) string {
 			at, e := sim.Next()
