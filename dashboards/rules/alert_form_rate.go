@@ -48,6 +48,11 @@ func (r thresholdRule) isTarget() bool {
 	return r.rate.Chosen || r.rate.Above != r.alert.baseline.Threshold.Value || r.rate.Severity == critical
 }
 
+// isDefault reports whether the rule has the default threshold, windows and minimum count.
+func (r thresholdRule) isDefault() bool {
+	return !r.isTarget() && !isTuned(r.rate, r.sel.spec.defaults)
+}
+
 func (r thresholdRule) subject() []metric.Label { return r.sel.perBot(r.alert.baseline.Per...) }
 
 func (r thresholdRule) add() {
@@ -66,6 +71,10 @@ func (r thresholdRule) add() {
 		// The link cannot tell which window fired, so it must show both a sudden and a slow rise.
 		period: max(shortest, slices.Max(r.rate.Windows)/2), shortest: shortest,
 	}
+	if chance := r.alert.chance; r.isDefault() && chance.isSet() {
+		a.Threshold += fmt.Sprintf(", and the count in 1h is beyond chance (%s of the %s plus %v)",
+			formatPercent(chance.share), r.alert.wholes, chance.plus)
+	}
 	if !r.isTarget() {
 		a.comment = "The threshold does not apply to an incident that the exporter has found" + r.alert.exempt + "."
 	}
@@ -83,8 +92,8 @@ func (r thresholdRule) add() {
 func (r thresholdRule) starts() promql.Expr {
 	var list []promql.Expr
 	for _, w := range r.rate.Windows {
-		if !r.isTarget() && !isTuned(r.rate, r.sel.spec.defaults) {
-			list = append(list, r.alert.measured(r.sel, w, r.rate.MinCount).Where(">", r.rate.Above))
+		if r.isDefault() {
+			list = append(list, r.aboveDefault(w))
 			continue
 		}
 		above := r.alert.above(r.sel, r.rate.Share, w)
@@ -98,6 +107,23 @@ func (r thresholdRule) starts() promql.Expr {
 		return promql.Union(list...)
 	}
 	return r.sel.unlessExempt(promql.Union(list...), r.alert.baseline)
+}
+
+// chanceLimit is a count that grows with the size of the sample.
+type chanceLimit struct{ share, plus float64 }
+
+func (c chanceLimit) isSet() bool { return c != chanceLimit{} }
+
+// aboveDefault returns the rate in a window if it is above the default threshold.
+func (r thresholdRule) aboveDefault(w Duration) promql.Expr {
+	affected := r.sel.count(r.alert.kpi.Numerator, w, 0, r.alert.per...)
+	whole := r.alert.whole(r.sel, w)
+	// A day rarely exceeds the threshold by chance, and the limit would delay the alerts of small bots by many hours.
+	if chance := r.alert.chance; w == hour && chance.isSet() {
+		limit := promql.Number(chance.share).Mul(whole).Add(promql.Number(chance.plus))
+		affected = affected.Compare(">", limit)
+	}
+	return affected.Div(whole.Where(">=", r.rate.MinCount)).Where(">", r.rate.Above)
 }
 
 // unlessExempt removes the subjects to which the exporter does not apply the default threshold. The exemption outlasts

@@ -24,6 +24,8 @@ type shareAlert struct {
 	affected  string // completes the sentence "41 of 120", such as "LLM calls failed"
 	exempt    string // names further subjects to which the default threshold does not apply
 	oftenHigh bool   // the default threshold does not apply to bots that are usually above it
+	// chance, if set, is the numerator that a healthy bot may reach by chance in an hour. The default threshold needs more.
+	chance chanceLimit
 
 	per        []metric.Label   // additional grouping labels
 	prefix     string           // template that starts the summary and names its subject; defaults to the bot and channel

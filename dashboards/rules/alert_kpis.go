@@ -25,6 +25,8 @@ func kpiAlerts() []alertSpec {
 			meaning:  "Users ask for a human agent in a high percentage of chats.",
 			baseline: collectors.HandoverBaseline, affected: "chats had a handover",
 			oftenHigh: true, exempt: ", or to a bot that usually reaches 24% or is new and below 85%",
+			// This is 50% of 50 chats, and falls to the threshold at 150 chats.
+			chance: chanceLimit{share: 0.2, plus: 15},
 		}.highOrUnusual).explainedBy(llmErrors),
 		// This rule exists only if the user has configured it, or if BotHandoverRateHigh does not compare with usual values.
 		alert("BotHandoverRateAboveLastWeek", LastWeek{

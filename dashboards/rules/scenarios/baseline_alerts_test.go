@@ -24,6 +24,17 @@ func (s scenario) fixed(labels string, threshold, minCount float64, windows ...t
 	return s
 }
 
+// fixedHandovers is like fixed for the handover rate, whose 1h window also needs more handovers than chance explains.
+func (s scenario) fixedHandovers() scenario {
+	s = s.fixed(`kpi="handover"`, 0.3, 50, day)
+	highForADay := s.condition
+	s.condition = func(h randomHistory) bool {
+		highForAnHour := rateAbove(h, hour, 0.3, 50) && h.increase(hour, "bad") > 0.2*h.increase(hour, "bad", "good")+15
+		return highForADay(h) || highForAnHour && h.value("applies") != 0
+	}
+	return s
+}
+
 // learned completes the scenario for a rule that reads the exporter's gauges, which have the given labels.
 // The exporter detects the incident when half of it has passed.
 func (s scenario) learned(labels string, usual, observed float64) scenario {

@@ -22,11 +22,11 @@ var kpiScenarios = append(worseThanUsual(), []scenario{
 	scenario{
 		rule: "BotHandoverRateHigh", variant: "1h", lasts: 40 * minute, step: 5 * minute, chart: above("rate", thresholdLine),
 		inputs: handovers(120, 0.1, 0.6),
-	}.fixed(`kpi="handover"`, 0.3, 50, hour, day),
+	}.fixedHandovers(),
 	scenario{
 		rule: "BotHandoverRateHigh", variant: "1d", lasts: 12 * hour, step: 15 * minute, chart: above(latestDot, thresholdLine),
 		inputs: handovers(3, 0.1, 0.6),
-	}.fixed(`kpi="handover"`, 0.3, 50, hour, day),
+	}.fixedHandovers(),
 	{
 		rule: "BotHandoverRateHigh 1h", lasts: 45 * minute, step: 5 * minute, chart: above("rate", thresholdLine),
 		inputs:    handovers(120, 0.1, 0.6),
