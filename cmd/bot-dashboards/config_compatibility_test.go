@@ -34,18 +34,19 @@ var releasedSettings = []struct {
 	file         string // generated file to inspect; defaults to rulesManifest
 	has, lacks   string
 	tuned        bool // a further warning says that the setting switches the comparison with usual values off
+	sideEffect   bool // a further warning says that the setting selects another kind of rule, or makes other alerts fire
 }{
 	{name: "fixed cost threshold", config: "rules: {alerts: {BotModelCostHigh: {factor: 0, above: 50}}}", has: "(increase(bot_llm_cost_total[1d])) > 50\n"},
 	{name: "cost factor below 1", config: "rules: {alerts: {BotModelCostHigh: {factor: 0.75}}}",
 		warning: "rules.alerts.BotModelCostHigh.factor is 0.75; it is used as written", has: "> 0.75 * sum"},
-	{name: "rise in percent", tuned: true, config: "rules: {alerts: {BotHandoverRateAboveLastWeek: {factor: 150}}}",
+	{name: "rise in percent", tuned: true, sideEffect: true, config: "rules: {alerts: {BotHandoverRateAboveLastWeek: {factor: 150}}}",
 		warning: "use a value between 1 and 20", has: "> 150 * sum"},
-	{name: "fall in percent", config: "rules: {alerts: {BotHandoverFell: {factor: 33}}}",
+	{name: "fall in percent", sideEffect: true, config: "rules: {alerts: {BotHandoverFell: {factor: 33}}}",
 		warning: "use a value between 0 and 1, such as 0.3 for 30%", has: "< 33 * ("},
 	{name: "response rate in percent", config: "rules: {alerts: {BotCSATResponseCollapsed: {factor: 50}}}",
 		warning: "BotCSATResponseCollapsed.factor is 50", has: "< 50 * sum"},
 	{name: "score in percent", config: "rules: {alerts: {BotCSATLow: {below: 70}}}", warning: "BotCSATLow.below is 70", has: "or 70 * group"},
-	{name: "points in percent", tuned: true, config: "rules: {alerts: {BotCSATDropped: {points: 41}}}", warning: "BotCSATDropped.points is 41", has: "> 41"},
+	{name: "points in percent", tuned: true, sideEffect: true, config: "rules: {alerts: {BotCSATDropped: {points: 41}}}", warning: "BotCSATDropped.points is 41", has: "> 41"},
 	{name: "number in an override", config: "rules: {overrides: [{bot: shop, alerts: {BotCSATLow: {below: 0.5}}}]}",
 		warning: "rules.overrides[0].alerts.BotCSATLow.below is 0.5", has: "or 0.5 * group"},
 	{name: "inherited number", config: "rules: {alerts: {BotCSATLow: {below: 70}}, overrides: [{bot: shop, alerts: {BotCSATLow: {for: 2h}}}]}",
@@ -135,6 +136,9 @@ func TestSettingsThatAReleaseAcceptedStillWork(t *testing.T) {
 			switchedOff := regexp.MustCompile(`.*switch the comparison with usual values off.*\n`)
 			assert.Equal(t, c.tuned, switchedOff.MatchString(stderr.String()), stderr.String())
 			warnings := switchedOff.ReplaceAllString(stderr.String(), "")
+			sideEffect := regexp.MustCompile(`.*(therefore also fire on changes|therefore compares with yesterday).*\n`)
+			assert.Equal(t, c.sideEffect, sideEffect.MatchString(warnings), warnings)
+			warnings = sideEffect.ReplaceAllString(warnings, "")
 			if c.warning == "" {
 				assert.Empty(t, warnings)
 			} else {

@@ -148,14 +148,24 @@ func (c Config) markStandalone() {
 
 // causeIsOff reports whether an alert that could explain the given alert may notify nobody of an incident.
 func (a Alerts) causeIsOff(spec alertSpec) bool {
-	return slices.ContainsFunc(spec.causes, func(key string) bool {
-		s := a[key]
-		if s == nil {
-			return false
-		}
-		skipsIncidents := sensitivityOf(s) == sensitivityOff || sensitivityOf(s) == sensitivityLow
-		return s.common().Disabled || s.common().Severity == info || skipsIncidents
-	})
+	return slices.ContainsFunc(spec.causes, func(key string) bool { return whySkipsIncidents(a[key]) != "" })
+}
+
+// whySkipsIncidents returns the setting with which an alert may notify nobody of an incident, or "". The text follows the alert's key.
+func whySkipsIncidents(s settings) string {
+	switch {
+	case s == nil:
+		return ""
+	case s.common().Disabled:
+		return ".disabled is true"
+	case s.common().Severity == info:
+		return `.severity is "info"`
+	case sensitivityOf(s) == sensitivityLow:
+		return `.sensitivity is "low"`
+	case sensitivityOf(s) == sensitivityOff:
+		return " does not compare with usual values"
+	}
+	return ""
 }
 
 // warnAboutSensitivities says where the sensitivity "auto" does not mean "normal".

@@ -45,6 +45,7 @@ func (c *Config) Check(w *Warnings) error {
 	c.warnAboutIgnoredOverrides(w)
 	c.warnAboutEachAlert(w, warnAboutNumbers)
 	c.warnAboutSensitivities(w)
+	c.warnAboutSideEffects(w)
 	return nil
 }
 
