@@ -23,7 +23,8 @@ const (
 	generatedHeader  = "# Generated from the metric definitions; do not edit. For settings, see %sREADME.md.\n"
 	thresholdsHeader = "# All settings for rules and alerts, with the values that were used to generate the files in this directory.\n" +
 		"# This file is generated; do not edit. To change a setting, copy it into your dashboards.yml,\n" +
-		"# and pass that file to \"bot-dashboards generate --config.file\". README.md links to the steps and to the alert conditions.\n"
+		"# and pass that file to \"bot-dashboards generate --config.file\". README.md links to the steps and to the alert conditions.\n" +
+		"# Copy only the settings that you change, because a threshold in your file selects another rule even if it equals the default.\n"
 )
 
 // Rules builds all recording rules and alerts.

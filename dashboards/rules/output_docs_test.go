@@ -3,7 +3,6 @@ package rules
 import (
 	"cmp"
 	"os"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -30,8 +29,8 @@ type alertSection struct {
 
 // ruleGroup documents the rules that share a settings key.
 type ruleGroup struct {
-	Meaning, Settings string
-	Rules             []*Alert
+	Meaning string
+	Rules   []*Alert
 }
 
 // seriesRow documents the recorded series whose names differ only in their window.
@@ -49,14 +48,13 @@ func alertReference(t *testing.T) string {
 	var text strings.Builder
 	require.NoError(t, page.Execute(&text, map[string]any{
 		"KeepFiring": cfg.KeepFiring.amount(), "Confidence": formatPercent(cfg.Confidence),
-		"Alerts": alertSections(t, cfg, alerts), "Series": series, "Initial": initial,
+		"Alerts": alertSections(alerts), "Series": series, "Initial": initial,
 	}))
 	return text.String()
 }
 
 // alertSections groups rules by alert name and settings key, and sorts the sections by name.
-func alertSections(t *testing.T, cfg Config, alerts []*Alert) (sections []*alertSection) {
-	t.Helper()
+func alertSections(alerts []*Alert) (sections []*alertSection) {
 	byName, byKey := map[string]*alertSection{}, map[string]*ruleGroup{}
 	for _, a := range alerts {
 		if byName[a.Name] == nil {
@@ -64,37 +62,13 @@ func alertSections(t *testing.T, cfg Config, alerts []*Alert) (sections []*alert
 			sections = append(sections, byName[a.Name])
 		}
 		if byKey[a.Key] == nil {
-			byKey[a.Key] = &ruleGroup{Meaning: a.Meaning, Settings: inlineSettings(t, a.Key, cfg.Alerts[a.Key])}
+			byKey[a.Key] = &ruleGroup{Meaning: a.Meaning}
 			byName[a.Name].Groups = append(byName[a.Name].Groups, byKey[a.Key])
 		}
 		byKey[a.Key].Rules = append(byKey[a.Key].Rules, a)
 	}
 	slices.SortFunc(sections, func(a, b *alertSection) int { return cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
 	return sections
-}
-
-// inlineSettings formats an alert's settings as one line of YAML. It omits deprecated settings and
-// the settings that every alert has, and returns "" if no others remain.
-func inlineSettings(t *testing.T, key string, s settings) string {
-	t.Helper()
-	if _, ok := s.(Common); ok {
-		return ""
-	}
-	var list []string
-	v := reflect.ValueOf(s)
-	for _, f := range reflect.VisibleFields(v.Type()) {
-		_, common := reflect.TypeFor[Common]().FieldByName(f.Name)
-		if f.Anonymous || common || f.Tag.Get("yaml") == "-" || f.Tag.Get("deprecated") != "" {
-			continue
-		}
-		var n yaml.Node
-		require.NoError(t, n.Encode(v.FieldByIndex(f.Index).Interface()))
-		n.Style = yaml.FlowStyle
-		value, err := yaml.Marshal(&n)
-		require.NoError(t, err)
-		list = append(list, f.Tag.Get("yaml")+": "+strings.TrimSpace(string(value)))
-	}
-	return key + ": {" + strings.Join(list, ", ") + "}"
 }
 
 // seriesRows returns the table of recorded series, and separately the names of the ":new" series.
