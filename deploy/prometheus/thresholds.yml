@@ -1,6 +1,7 @@
 # All settings for rules and alerts, with the values that were used to generate the files in this directory.
 # This file is generated; do not edit. To change a setting, copy it into your dashboards.yml,
 # and pass that file to "bot-dashboards generate --config.file". README.md links to the steps and to the alert conditions.
+# Copy only the settings that you change, because a threshold in your file selects another rule even if it equals the default.
 rules:
   installation_labels: [cluster, namespace, job] # Target labels that identify an installation. Alerts fire separately for each installation and keep these labels, except replica_labels. They always keep job.
   replica_labels: [] # Target labels that differ between replicas, such as [instance]. If set, replicas are counted once.

@@ -88,7 +88,8 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
+                ((sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
+                > 0.2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) + 15)
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50) > 0.3
                 or sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1d]))
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50) > 0.3)
