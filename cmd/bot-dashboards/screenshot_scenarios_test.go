@@ -45,6 +45,7 @@ type scenarioBot struct {
 	silent       time.Duration // how long before the end the bot stopped replying; 0 if it still replies
 	released     time.Duration // how long before the end a release doubled the bot's fallbacks; 0 for no release
 	understaffed time.Duration // how long before the end handovers and waits began to rise; 0 if they did not
+	handovers    float64       // share of chats with a handover after the release, instead of more fallbacks; 0 for no change
 
 	// edit, if set, returns the events that replace a simulated event.
 	edit func(ago time.Duration, e event.Event) []event.Event
@@ -63,7 +64,12 @@ func scenarios() map[string]scenario {
 	pastOutage := scenarioBot{name: "helpdesk", chatsPerHour: 90, channel: "web", edit: providerOutage(65*time.Hour, 64*time.Hour)}
 	understaffed := scenarioBot{name: "returns", chatsPerHour: 120, channel: "web", understaffed: 4 * time.Hour}
 	tenants := scenarioBot{name: "portal", chatsPerHour: 260, channel: "web", edit: brokenCustomer("monarch", 9*time.Hour)}
+	toolDown := scenarioBot{name: "helpdesk", chatsPerHour: 90, channel: "web", edit: toolOutage("returns", 3*time.Hour)}
+	badRelease := scenarioBot{name: "shop", chatsPerHour: 90, channel: "web", released: 3 * time.Hour, handovers: 0.25}
 	return map[string]scenario{
+		// The images in deploy/grafana/screenshots show bad-release (overview.png) and small-outage (alert.png).
+		"bad-release":     {bots: []scenarioBot{badRelease}, past: twoWeeks, alert: "BotHandoverRateHigh"},
+		"tool-outage":     {bots: []scenarioBot{toolDown}, past: twoWeeks, alert: "BotToolErrorsHigh"},
 		"small-outage":    {bots: []scenarioBot{smallOutage, bank}, past: twoWeeks, alert: "BotModelErrorsHigh"},
 		"past-outage":     {bots: []scenarioBot{pastOutage, bank}, past: twoWeeks},
 		"handover":        {bots: []scenarioBot{understaffed, bank}, past: twoWeeks, alert: "BotHandoverRateHigh"},
@@ -115,6 +121,16 @@ func providerOutage(since, until time.Duration) func(time.Duration, event.Event)
 			if xxhash.Sum64String(e.ID)%30 != 0 {
 				e.Error, e.Tokens, e.HasCost, e.HasFirstChunk = "503", event.Tokens{}, false, false
 			}
+		}
+		return []event.Event{e}
+	}
+}
+
+// toolOutage returns an edit that makes all calls to a tool fail.
+func toolOutage(tool string, since time.Duration) func(time.Duration, event.Event) []event.Event {
+	return func(ago time.Duration, e event.Event) []event.Event {
+		if ago <= since && e.Kind == event.ToolCalled && e.Tool == tool {
+			e.Error = "503"
 		}
 		return []event.Event{e}
 	}

@@ -116,7 +116,10 @@ func newBotStream(b scenarioBot, start time.Time) *botStream {
 		Seed: xxhash.Sum64String(b.name), Start: start, ChatsPerHour: b.chatsPerHour, Bots: []simulate.Bot{{Name: b.name, Role: b.role}},
 		Adjust: func(at time.Time, _, _ string, behavior *simulate.Behavior) {
 			behavior.ModelErrorShare = 0.008 // disables the simulator's twice-daily provider outage
-			if b.released > 0 && scenarioEnd.Sub(at) <= b.released {
+			released := b.released > 0 && scenarioEnd.Sub(at) <= b.released
+			if released && b.handovers > 0 {
+				behavior.HandoverShare = b.handovers
+			} else if released {
 				behavior.FallbackShare *= 2
 			}
 			if b.understaffed > 0 && scenarioEnd.Sub(at) <= b.understaffed {
