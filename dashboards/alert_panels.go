@@ -41,11 +41,15 @@ var (
 	rulesEvaluated = &metric.Def{Name: promql.Job.Name + ":" + self.Ready.Name + ":min", Type: metric.TypeGauge}
 )
 
-// severityMapping gives severities their colors and their sort order.
+// infoSortedLast replaces the severity "info" in queries, because Grafana sorts a table by its unmapped texts.
+const infoSortedLast = "warning_or_less"
+
+// severityMapping gives severities their names and colors.
 var severityMapping = dashboard.ValueMapping{ValueMap: &dashboard.ValueMap{Type: dashboard.MappingTypeValueToText,
 	Options: map[string]dashboard.ValueMappingResult{
-		"critical": {Text: new("critical"), Color: new(negative), Index: new(int32(0))},
-		"warning":  {Text: new("warning"), Color: new(warning), Index: new(int32(1))},
+		"critical":     {Text: new("critical"), Color: new(negative)},
+		"warning":      {Text: new("warning"), Color: new(warning)},
+		infoSortedLast: {Text: new("info")},
 	}}}
 
 // firingAlerts selects our firing alerts that match the dashboard's variables. Exporter alerts have no
@@ -136,20 +140,15 @@ const everything = "All"
 // alertList shows the firing alerts, most severe first. Several rules of an alert can fire at once, so
 // each row shows the rule that has been active for longest.
 func (b *board) alertList() *panel {
-	length := "${__data.fields.Range}"
-	if b.UID == overviewUID {
-		length = "${__data.fields.hours}h-" + length // adds the alert's age, to show how the incident began
-	}
-	toDashboard := linkToLast(length, alertLinkTitle, alertLinkPath, alertVariables...)
-	notApplicable := mapped(valueMapping("", "–"))
+	toDashboard := linkToLast("${__data.fields.Range}", alertLinkTitle, alertLinkPath, alertVariables...)
 	p := b.table("Firing alerts", "Firing alerts for the selected bots and channels and for the exporter, most severe first, and then "+
 		"newest first. Alerts that Grafana evaluates are not listed.\n\n"+
 		"Click an alert name to see its chart, or \"Runbook\" for steps to fix the problem.").
 		labelColumn("Alert", alertName, minWidth(230), linked(toDashboard)).
 		labelColumn("Bot", metric.Bot, minWidth(80)).
 		labelColumn("Channel", metric.Channel).
-		labelColumn("Segment", alertSegment, notApplicable).
-		labelColumn("Tool", alertTool, notApplicable).
+		labelColumn("Segment", alertSegment).
+		labelColumn("Tool", alertTool).
 		labelColumn("Severity", severity, cellWidth(84), coloredText(), mapped(severityMapping)).
 		addColumn(alertModule.Name, alertModule.Name, hide()).
 		addColumn(alertRule.Name, "Range", append(hide(), mapped(b.rangeMappings()...))).
@@ -160,12 +159,8 @@ func (b *board) alertList() *panel {
 	oldest := b.withIncidentView(starts.Lowest(subject...))
 	since := oldest.JoinLabels(alertRule, alertName, alertBaseline, alertWindow, incidentView).
 		Min(append(subject, severity, alertModule, alertRule, alertState)...)
-	p.column("Since", withBotAndChannel(promql.Number(1000).Mul(since)), unit("time:[since] MMM D, HH:mm"), cellWidth(176))
-	if b.UID == overviewUID {
-		hours := promql.Time().Sub(starts.Min(subject...)).Div(promql.Number(time.Hour.Seconds())).Func("floor")
-		recent := mapped(valueMapping("1", "0")) // the shortest range already includes the start of such an alert
-		p.column("hours", withBotAndChannel(hours), append(linkNumberColumn(), recent)...)
-	}
+	since = withBotAndChannel(promql.Number(1000).Mul(since)).ReplaceLabel(severity, severity, "info", infoSortedLast)
+	p.column("Since", since, unit("time:[firing since] MMM D, HH:mm"), cellWidth(210))
 
 	o := options[table.Options](p)
 	o.ShowHeader = false // leaves room for another alert
@@ -197,7 +192,8 @@ func (b *board) alertHistory() *panel {
 		Url: alertLinkPath + "?from=${__data.fields.from}&to=${__data.fields.to}&" + strings.Join(rowVariables[:3], "&")}
 	p := b.table("Alert history (last 7 days)", "Alerts that fired in the 7 days before the end of the selected time range.\n\n"+
 		"- **Count**: how many times the alert started firing.\n"+
-		"- **Duration**: how long it fired in total, accurate to 5 minutes.\n\n"+
+		"- **Duration**: how long it fired in total, accurate to 5 minutes.\n"+
+		"- **Last fired**: the last time at which it was firing.\n\n"+
 		"Click an alert name to open its dashboard for the period in which the alert fired.").
 		key("Alert", alertName, minWidth(230), linked(toDashboard)).
 		key("Bot", metric.Bot, minWidth(80)).
@@ -215,6 +211,8 @@ func (b *board) alertHistory() *panel {
 	digits := linkNumberColumn()
 	return p.column("Count", inWeek("count_over_time", began), cellWidth(70)).
 		column("Duration", promql.Number(300).Mul(inWeek("count_over_time", fired)), unit(unitSeconds), decimals(1), cellWidth(110)).
+		column("Last fired", promql.Number(1000).Mul(inWeek("max_over_time", fired.Func("timestamp"))),
+			unit("time:ddd MMM D, HH:mm"), cellWidth(170)).
 		column("from", edge("min_over_time", -time.Duration(rules.IncidentRange)), digits...).
 		column("to", edge("max_over_time", time.Hour), digits...).
 		sortBy("Duration").noValue("No Prometheus alerts fired in these 7 days")

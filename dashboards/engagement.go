@@ -24,7 +24,6 @@ func engagementBoard(b *board) {
 	one := promql.Number(1)
 	newOrBack := share("", collectors.All(collectors.UsersCohort).Is("cohort", "new", "returning"), collectors.TotalUsers.Numerator)
 
-	b.row(rangeRow)
 	b.line(7,
 		b.kpi(collectors.ReturningRate).noValue(noUser).withWidth(6),
 		b.multiStat("User counts"+userWindowSuffix,

@@ -40,18 +40,19 @@ func (b *board) handoverTrend() *panel {
 	return b.rateTrendOver(k, smoothing).withPeaks(peakLine, "the rate", "usual", peaks).withUsual(b.usual(baseline)).noValue(noStartedChats)
 }
 
-// longestWaitChart charts the wait of the user who has been waiting longest.
+// longestWaitChart charts the wait of the user who has been waiting longest. It has no threshold line, because
+// every missed request crosses the threshold, and the alert has further conditions.
 func (b *board) longestWaitChart() *panel {
 	const alert = "BotHandoverWaitingNow"
 	threshold := time.Duration(rules.Settings[rules.Age](b.cfg.Rules.Alerts, alert).Above).Seconds()
 	p := b.trend("Longest open wait", "Longest time that a user had been waiting without a human agent accepting the request. Users "+
-		"who asked more than an hour earlier are not counted."+alertThresholdNote)
+		"who asked more than an hour earlier are not counted.")
 	scale := p.durationAxis(threshold)
 	wait := b.of(collectors.HandoverOldestRecentWait)
 	longest := wait.EachOver("max_over_time", promql.Interval+":1m").Max() // the step before each point
 	return p.query("longest wait", false, "", scale.apply(longest), color(primary)).
 		latest("latest", scale.apply(wait.Each().Max())).
-		limitLine(upperLimit(threshold/float64(scale), alert)).noValue(noTakeover)
+		watchedBy(alert).noValue(noTakeover)
 }
 
 // missedHandovers creates a tile with the rate of missed handovers, and their number as its caption.

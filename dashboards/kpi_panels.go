@@ -69,6 +69,16 @@ func quantile(q float64, s promql.Selector, w promql.Window, by ...metric.Label)
 	return s.Buckets().Increase(w).Sum(append([]metric.Label{promql.LE}, by...)...).Quantile(q)
 }
 
+// rangeQuantile estimates a quantile of a histogram over the selected time range.
+func (b *board) rangeQuantile(q float64, s promql.Selector, by ...metric.Label) promql.Expr {
+	if b.quantileWindow == promql.Range {
+		return quantile(q, s, promql.Range, by...)
+	}
+	// The first observations of a new series can be too recent for two of the subquery's steps.
+	recent := chartQuantile(q, s, recentWindow, by...).And(s.Count().In(promql.Range, by...).Where(">", 0))
+	return chartQuantile(q, s, b.quantileWindow, by...).Or(recent)
+}
+
 // chartQuantile drops the NaN results of windows without observations, because Grafana would draw a line across them.
 func chartQuantile(q float64, s promql.Selector, w promql.Window, by ...metric.Label) promql.Expr {
 	return quantile(q, s, w, by...).Where(">=", 0)

@@ -68,8 +68,8 @@ func llmBoard(b *board) {
 			"- **Duration**: time until the call finishes.\n"+
 			"- **Time to first token**: time until the response starts to arrive. Only streamed responses are "+
 			"measured."+estimateNote).
-			instant("duration, p95", quantile(0.95, b.of(collectors.LLMDuration), b.quantileWindow)).
-			instant("time to first token, p95", quantile(0.95, b.of(collectors.LLMFirstChunk), b.quantileWindow)).
+			instant("duration, p95", b.rangeQuantile(0.95, b.of(collectors.LLMDuration))).
+			instant("time to first token, p95", b.rangeQuantile(0.95, b.of(collectors.LLMFirstChunk))).
 			set(units[collectors.UnitSeconds]...).noValue(noModelCall),
 		b.cost(),
 		b.stat("Cost this month", "Cost of LLM calls in each currency since the start of the calendar month in the exporter's time zone."+

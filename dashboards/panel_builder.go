@@ -114,10 +114,6 @@ func (b *board) table(title, description string) *panel {
 // the last bar covers the step in progress. See [promql.NextStep].
 const maxPoints = 48
 
-// sampledPoints is how many samples per series a panel reads for a value that need not be exact.
-// That is about one sample per hour for a range of a day, and two per day for a week.
-const sampledPoints = 18.0
-
 func (b *board) overTime(title, description string, chart *timeseries.PanelBuilder, fields ...field) *panel {
 	return b.panel(title, description, chart.AxisSoftMin(0).Legend(common.NewVizLegendOptionsBuilder().ShowLegend(true)).
 		Tooltip(common.NewVizTooltipOptionsBuilder().Mode(common.TooltipDisplayModeMulti).Sort(common.SortOrderNone)),
@@ -252,7 +248,7 @@ func (p *panel) query(name string, instant bool, format prometheus.PromQueryForm
 		}
 	}
 	if p.Interval == nil && strings.Contains(text, string(promql.Interval)) {
-		p.MaxDataPoints = new(sampledPoints)
+		p.MaxDataPoints = new(float64(trendPoints))
 		p.Interval = new("5m")
 	}
 	q := prometheus.Dataquery{RefId: new(refID(len(p.Targets))), Expr: text, LegendFormat: &name, Instant: &instant}

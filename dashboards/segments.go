@@ -79,7 +79,7 @@ func (b *board) segmentTable(chats outcomeCounts) *panel {
 		append(slices.Clone(units[collectors.UnitScore]), cellWidth(60))...).
 		column("Votes", b.total(count(votes), segment), cellWidth(60)).
 		addColumn(cost, "Cost", append(costColumn(), cellWidth(64))).
-		labelColumn("Currency", collectors.Currency, mapped(otherMapping(), ifNull("–", neutral)), cellWidth(88))
+		labelColumn("Currency", collectors.Currency, mapped(otherMapping()), cellWidth(88))
 	return p.sortBy(segmentRank).
 		noValue("No segments in this time range. To compare customers, plans or regions, set data.segment on one event of " +
 			"each chat, or the attribute bot.segment on a span.")

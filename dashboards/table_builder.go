@@ -7,6 +7,7 @@ import (
 
 	"github.com/grafana/grafana-foundation-sdk/go/bargauge"
 	"github.com/grafana/grafana-foundation-sdk/go/common"
+	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	v2 "github.com/grafana/grafana-foundation-sdk/go/dashboardv2beta1"
 	"github.com/grafana/grafana-foundation-sdk/go/prometheus"
 	"github.com/grafana/grafana-foundation-sdk/go/table"
@@ -42,9 +43,19 @@ func (p *panel) key(title string, l metric.Label, fields ...field) *panel {
 }
 
 // labelColumn adds a column that shows a label's values as text. Grafana would otherwise display the
-// name 104857 as 104,857, and put that into links.
+// name 104857 as 104,857, and put that into links. An empty label is a dash instead of the table's text for missing data.
 func (p *panel) labelColumn(title string, l metric.Label, fields ...field) *panel {
-	return p.addColumn(l.Name, title, append([]field{unit(unitText)}, fields...))
+	var mappings []dashboard.ValueMapping
+	settings := []field{unit(unitText)}
+	for _, f := range fields {
+		if own, ok := f.Value.([]dashboard.ValueMapping); ok {
+			mappings = append(mappings, own...)
+		} else {
+			settings = append(settings, f)
+		}
+	}
+	mappings = append(mappings, valueMapping("", "–"), ifNull("–", neutral))
+	return p.addColumn(l.Name, title, append(settings, mapped(mappings...)))
 }
 
 // fitHeading makes a column at least as wide as its heading, which Grafana would otherwise truncate
@@ -142,7 +153,7 @@ func (p *panel) kpi(title string, k collectors.KPI, fields ...field) *panel {
 // quantileColumn adds a column with a quantile of the histogram whose average the given KPI
 // reports. If the KPI has a threshold, cells with too few observations are empty.
 func (p *panel) quantileColumn(title string, q float64, k collectors.KPI) *panel {
-	e := quantile(q, p.board.of(k.Numerator.Series[0].Metric), p.board.quantileWindow, p.keys...)
+	e := p.board.rangeQuantile(q, p.board.of(k.Numerator.Series[0].Metric), p.keys...)
 	if l, ok := p.board.limitOf(k); ok {
 		e = e.And(p.board.total(count(k.Denominator), p.keys...).Where(">=", l.minCount))
 	}

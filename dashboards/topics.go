@@ -1,6 +1,9 @@
 package dashboards
 
 import (
+	"github.com/grafana/grafana-foundation-sdk/go/common"
+	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
+
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
@@ -21,13 +24,12 @@ func topicsBoard(b *board) {
 	b.filter(collectors.Topic, "Topic", collectors.TopicChats)
 	chats := outcomeCounts{collectors.ChatsWithTopic.Numerator}
 
-	b.line(chartHeight, b.topicHandoverTrend())
-	b.row("Closed chats (escalated chats can close hours later than others)")
-	b.line(9, b.topicTable(chats).noValue(none), b.unengagedTopicTable(chats).withWidth(7))
+	b.line(11, b.topicHandoverTrend(), b.topicTable(chats).noValue(none).withWidth(13))
 	b.line(9,
 		b.bars("Topics over time", "Number of closed chats, by topic.").topSeries(collectors.TopicChats, collectors.Topic).noValue(none),
 		b.outcomesChart(chats, "topics").noValue(none),
 	)
+	b.line(6, b.unengagedTopicTable(chats))
 }
 
 // topicHandoverTrend charts numbers instead of rates, because the chats of a topic are known only when they close. Its queries
@@ -39,8 +41,9 @@ func (b *board) topicHandoverTrend() *panel {
 		"Look for a line that rises more than the others."+trailingNote).set(unit(unitCount)).
 		series(legendOf(topic), handovers).override("byName", metric.Other, displayName(allOthers)).
 		latest(latestPoint+", "+legendOf(topic), handovers, notInLegend())
-	return p.withRankedLegend("Last *", "lastNotNull", "mean").
-		noValue("No handovers with a topic. Exporters up to version 0.7.0 did not count them.")
+	p.withRankedLegend("Max", "max", "lastNotNull")
+	options[timeseries.Options](p).Legend.Placement = common.LegendPlacementBottom // the chart is narrow
+	return p.noValue("No handovers with a topic. Exporters up to version 0.7.0 did not count them.")
 }
 
 // topicTable lists the topics with engaged chats, ordered by how much they lower the containment rate.
@@ -49,7 +52,8 @@ func (b *board) topicTable(chats outcomeCounts) *panel {
 	topic := collectors.Topic
 	engaged := b.total(count(chats.engaged()), topic).Where(">", 0)
 	p := b.table("Topics, worst first", "Shows which topics to improve first. A closed chat counts as engaged if the user sent a "+
-		"message or the chat was escalated to a human agent. Topics without engaged chats have their own table.\n\n"+outcomeRatesNote+
+		"message or the chat was escalated to a human agent. Topics without engaged chats have their own table. Escalated chats "+
+		"can close hours later than others.\n\n"+outcomeRatesNote+
 		"- **"+impact+"**: by how many percentage points the containment rate of all topics would rise if this topic did as well as "+
 		"the average. It is negative for a topic that does better.").
 		key("Topic", topic, append(freeFormColumn(), minWidth(140))...).

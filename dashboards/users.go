@@ -23,7 +23,6 @@ func usersModule() module {
 func usersBoard(b *board) {
 	firstTime := collectors.FirstTimeUsers
 
-	b.row(rangeRow)
 	b.line(7, append(append([]*panel{
 		b.stat("Unique users", "Number of unique users in the last 24 hours, 7 days and 30 days. The periods overlap, so do not add "+
 			"the numbers up."+endOfRangeNote).
