@@ -65,7 +65,7 @@ func scenarios() map[string]scenario {
 	understaffed := scenarioBot{name: "returns", chatsPerHour: 120, channel: "web", understaffed: 4 * time.Hour}
 	tenants := scenarioBot{name: "portal", chatsPerHour: 260, channel: "web", edit: brokenCustomer("monarch", 9*time.Hour)}
 	toolDown := scenarioBot{name: "helpdesk", chatsPerHour: 90, channel: "web", edit: toolOutage("returns", 3*time.Hour)}
-	badRelease := scenarioBot{name: "shop", chatsPerHour: 90, channel: "web", released: 3 * time.Hour, handovers: 0.25}
+	badRelease := scenarioBot{name: "shop", chatsPerHour: 80, channel: "web", released: 3 * time.Hour, handovers: 0.3, edit: inDollars}
 	return map[string]scenario{
 		// The images in deploy/grafana/screenshots show bad-release (overview.png) and small-outage (alert.png).
 		"bad-release":     {bots: []scenarioBot{badRelease}, past: twoWeeks, alert: "BotHandoverRateHigh"},
@@ -124,6 +124,14 @@ func providerOutage(since, until time.Duration) func(time.Duration, event.Event)
 		}
 		return []event.Event{e}
 	}
+}
+
+// inDollars reports all costs in one currency.
+func inDollars(_ time.Duration, e event.Event) []event.Event {
+	if e.HasCost {
+		e.Currency = "USD"
+	}
+	return []event.Event{e}
 }
 
 // toolOutage returns an edit that makes all calls to a tool fail.

@@ -89,6 +89,9 @@ func (s scenario) writeScrapes(t *testing.T, data string) {
 				if sample.Metric.Get(model.MetricNameLabel) == self.Lag.Name {
 					sample.F = 0 // a constant backlog would look like a stuck exporter whenever no events arrive
 				}
+				if sample.Metric.Get(model.MetricNameLabel) == self.FirstEvent.Name {
+					continue // the recorder writes this series, and a second value would cause BotCountedAnew
+				}
 				own.add(labels.NewBuilder(sample.Metric).Set("instance", scenarioInstance).Labels(), at, sample.F)
 			}
 		}
