@@ -1,6 +1,8 @@
 package dashboards
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
@@ -101,10 +103,32 @@ func (w autoWindow) model() dashboard.VariableModel {
 	}
 }
 
+// smoothingMenu lists the windows under "Smoothing". It includes the window of every alert's link, because Grafana before
+// 11.3 resets a value that is not in the menu at the first refresh.
+func (b *board) smoothingMenu() string {
+	views := rules.IncidentViews()
+	for _, a := range b.alertRules {
+		views = append(views, a.View())
+	}
+	windows := []rules.Duration{rules.Duration(3 * time.Hour), rules.Duration(3 * day), rules.Duration(7 * day)}
+	for _, view := range views {
+		if view.Window > 0 {
+			windows = append(windows, view.Window)
+		}
+	}
+	slices.Sort(windows)
+	var names []string
+	for _, w := range slices.Compact(windows) {
+		names = append(names, w.String())
+	}
+	return strings.Join(names, ",")
+}
+
 // addWindowVariables adds the variables for the trailing windows that the panels use. The links of alerts set "Smoothing".
 func (b *board) addWindowVariables() {
 	if v := autoSmoothing.model(); b.uses(v.Name) {
 		v.Label = new("Smoothing")
+		v.Query = stringQuery(b.smoothingMenu())
 		b.addVariable(v)
 	}
 	for _, w := range []autoWindow{autoDays, autoPeak, autoOutage} {

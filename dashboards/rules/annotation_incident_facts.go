@@ -50,7 +50,7 @@ func (i incidentAlert) facts(b *builder) string {
 }
 
 // linkStart returns a template for the start of the dashboard link's time range, which is shortly before the incident began.
-// Its trailing window is the incident's age, because a longer window would flatten a new incident.
+// Its trailing window is the window that [IncidentViews] has for the incident's age.
 func (i incidentAlert) linkStart(b *builder, otherwise Duration) string {
 	labels := slices.DeleteFunc(b.perBot(i.baseline.Per...), isCluster) // a dashboard shows all clusters together
 	matchers, arguments := subjectMatchers(labels, i.matchers()...)
@@ -58,10 +58,12 @@ func (i incidentAlert) linkStart(b *builder, otherwise Duration) string {
 	scope.BotChannel = []string{matchers}
 	start := "printf `" + mustPromQL(incidentStart(scope)) + "` " + arguments
 	// Templates cannot calculate, so the result holds one number in a label and the other in its value.
-	both := fmt.Sprintf(`count_values("from", %%[1]s - %v) * scalar(clamp((time() - %%[1]s) / 60, %d, %d))`,
-		IncidentRange.seconds(), minChartWindow/minute, day/minute)
+	doublings := fmt.Sprintf("floor(log2(clamp_min((time() - %%[1]s) / %v, 1)))", minChartWindow.seconds())
+	both := fmt.Sprintf(`count_values("from", %%[1]s - %v) * scalar(clamp_max(%v * 2 ^ %s, %v))`,
+		IncidentRange.seconds(), minChartWindow.seconds(), doublings, day.seconds())
+	const window = `{{ first . | value | humanizeDuration | reReplaceAll " .*" "" }}` // turns "4h 0m 0s" into "4h"
 	return "{{ with " + start + " | printf `" + both + "` | query }}" + `{{ first . | label "from" }}000` +
-		windowParameter + wholeResultTemplate + "m{{ else }}now-" + otherwise.String() + "{{ end }}"
+		windowParameter + window + "{{ else }}now-" + otherwise.String() + "{{ end }}"
 }
 
 func incidentStart(scope promql.Scope) promql.Expr {
