@@ -3,6 +3,7 @@ package dashboards
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -80,4 +81,36 @@ func TestExporterStartIsMarkedAlthoughAnotherTargetHasSeveralStartTimes(t *testi
 	starts := h.At(t, view.Fill(*allDashboards(t)[0].Classic.Annotations.List[1].Expr), time.Unix(0, 0))
 	require.Len(t, starts, 1)
 	assert.InDelta(t, 42_000, starts[0].F, 0)
+}
+
+func TestSmoothingMenuHasTheWindowOfEveryLink(t *testing.T) {
+	views := rules.IncidentViews()
+	for _, a := range rules.AlertRules(rules.Defaults()) {
+		views = append(views, a.View())
+	}
+	for _, d := range allDashboards(t) {
+		for _, v := range d.Classic.Templating.List {
+			for _, view := range views {
+				if v.Name == variableName(smoothing) && view.Window > 0 {
+					assert.Contains(t, strings.Split(*v.Query.String, ","), view.Window.String(), d.UID)
+				}
+			}
+		}
+	}
+}
+
+// Grafana sorts a column by the texts in the query's result.
+func TestAlertListSortsInfoLast(t *testing.T) {
+	var h promtest.History
+	for _, level := range []string{"info", "critical", "warning"} {
+		labels := fmt.Sprintf(`alertname="Bot%s",severity=%[1]q`, level)
+		h.Load(t, time.Minute, `ALERTS{alertstate="firing",`+labels+"} 1")
+		h.Load(t, time.Minute, "ALERTS_FOR_STATE{"+labels+"} 1")
+	}
+	rows := alertRows(t, h, severity.Name)
+	slices.Sort(rows)
+	require.Len(t, rows, 3)
+	for i, name := range []string{"Botcritical", "Botwarning", "Botinfo"} {
+		assert.Contains(t, rows[i], name)
+	}
 }

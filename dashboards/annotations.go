@@ -6,6 +6,7 @@ import (
 
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
@@ -15,7 +16,7 @@ import (
 // arguments of the suggested command, such as "verdict --bot=shop".
 var verdictArgs = metric.Label{Name: "verdict"}
 
-// addAnnotations marks firing alerts, exporter starts and bot releases on all charts. Grafana shows
+// addAnnotations marks firing alerts, exporter starts, bot releases and the starts of incidents on all charts. Grafana shows
 // the annotation names above the charts, so the names double as a legend.
 func (b *board) addAnnotations() {
 	add := func(name string, e promql.Expr, color, title, text, tags string) *dashboard.AnnotationQuery {
@@ -51,4 +52,27 @@ func (b *board) addAnnotations() {
 				"{{verdict}}", "bot")
 		}
 	}
+	if b.UID != healthUID {
+		starts := b.markedIncidents().EachOver("max_over_time", promql.Interval)
+		subject := []metric.Label{collectors.BaselineKPI, metric.Bot, metric.Channel, collectors.Tool, collectors.Segment, collectors.Evaluator}
+		millis := promql.Number(1000).Mul(starts.Where(">", 0).Max(subject...))
+		began := add("Incident starts (yellow)", millis, third, "Incident began: {{kpi}}", legendOf(subject[1:]...), "bot,channel")
+		began.UseValueForTime = new(true)
+	}
+}
+
+// markedIncidents selects the starts of the incidents of a dashboard's own baselines, or of all baselines if it has none.
+func (b *board) markedIncidents() promql.Selector {
+	var own []string
+	for _, m := range collectors.Catalog() {
+		for _, baseline := range m.Baselines {
+			if m.Dashboard == b.UID && baseline.TwinOf == "" {
+				own = append(own, baseline.Name)
+			}
+		}
+	}
+	if len(own) == 0 {
+		return b.of(collectors.IncidentStart)
+	}
+	return b.of(collectors.IncidentStart).Is(collectors.BaselineKPI, own...)
 }

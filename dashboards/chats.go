@@ -38,7 +38,8 @@ func chatsModule() module {
 // containmentTrend takes its peaks from the abandoned chats, because the escalated chats of a busy bot would peak every night.
 func (b *board) containmentTrend() *panel {
 	notAbandoned := promql.Number(1).Sub(b.ratePeaks(collectors.AbandonedChats))
-	return b.rateTrendOver(collectors.Containment, wholeDays).withShortWindow(latestPoint, collectors.Containment, second).
+	return b.rateTrendOver(collectors.Containment, nil, wholeDays).
+		withShortWindow(latestPoint, b.trailing(collectors.Containment, smoothing, ""), second).
 		withPeaks("not abandoned, "+peakLine, "the percentage of chats that were not abandoned", overWholeDays, notAbandoned).
 		noValue(noClosedChats)
 }
@@ -68,8 +69,8 @@ func (b *board) repeatContactRate() *panel {
 func chatsBoard(b *board) {
 	b.statusLine()
 	b.alertCharts(
-		b.linkToBreakdowns(b.rateTrend(collectors.FallbackRate)).withUsual(b.usual(collectors.FallbackBaseline)).noValue(noFallback),
-		b.rateTrend(collectors.AbandonedChats).withUsual(b.usual(collectors.AbandonmentBaseline)).noValue(noClosedChats),
+		b.linkToBreakdowns(b.rateTrend(collectors.FallbackRate, collectors.FallbackBaseline)).noValue(noFallback),
+		b.rateTrend(collectors.AbandonedChats, collectors.AbandonmentBaseline).noValue(noClosedChats),
 		b.lines("User messages and replies", "Number of user messages, and of the bot's replies to them. If messages continue while "+
 			"replies stop, the bot is not responding. Greetings and proactive messages are not replies.").
 			series("user messages", b.perStep(collectors.UserMessageCount), color(second)).

@@ -130,7 +130,10 @@ func TestChartStepsCoverEnoughScrapes(t *testing.T) {
 				require.NoError(t, err)
 				minStep, maxDataPoints := time.Minute, 360.0
 				if strings.Contains(q.Expr, "increase(") {
-					minStep, maxDataPoints = 5*time.Minute, 48
+					minStep = 5 * time.Minute
+					if !*q.Instant {
+						maxDataPoints = 48
+					}
 				}
 				require.GreaterOrEqual(t, step, minStep, *p.Title)
 				require.LessOrEqual(t, *p.MaxDataPoints, maxDataPoints, *p.Title)
@@ -183,7 +186,7 @@ func TestDashboardsOpenWithFewQueries(t *testing.T) {
 				queries += len((&Panel{Panel: *p.Panel}).Queries())
 			}
 		}
-		assert.LessOrEqual(t, queries, 50, d.UID)
+		assert.LessOrEqual(t, queries, 54, d.UID)
 	}
 }
 
@@ -269,7 +272,7 @@ func TestLinksAndVariablesResolve(t *testing.T) {
 		require.NoError(t, err)
 		for _, m := range regexp.MustCompile(`"url": "/d/(.+?)\?(.*)"`).FindAllSubmatch(b, -1) {
 			require.Contains(t, uids, string(m[1]))
-			require.Regexp(t, `^(\$\{__url_time_range\}|from=now-(3h|(\$\{__data\.fields\.hours\}h-)?\$\{__data\.fields\.Range\})&to=now|from=\$\{__data\.fields\.from\}&to=\$\{__data\.fields\.to\})(&\$\{(__all_variables|[a-z]+:queryparam)\}|&var-[a-z]+=\$\{(__data\.fields\.[A-Z][a-z]+|__value\.raw):percentencode\})+$`, string(m[2]))
+			require.Regexp(t, `^(\$\{__url_time_range\}|from=now-(3h|\$\{__data\.fields\.Range\})&to=now|from=\$\{__data\.fields\.from\}&to=\$\{__data\.fields\.to\})(&\$\{(__all_variables|[a-z]+:queryparam)\}|&var-[a-z]+=\$\{(__data\.fields\.[A-Z][a-z]+|__value\.raw):percentencode\})+$`, string(m[2]))
 		}
 		var got []string
 		for _, v := range d.Classic.Templating.List {

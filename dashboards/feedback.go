@@ -3,7 +3,6 @@ package dashboards
 import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
 var (
@@ -50,7 +49,7 @@ func feedbackBoard(b *board) {
 	)
 	b.statusLine()
 	b.line(chartHeight,
-		b.rateTrend(collectors.PositiveShare).withUsual(promql.Number(1).Sub(b.usual(collectors.FeedbackBaseline))).noValue(noRating),
+		b.rateTrend(collectors.PositiveShare, collectors.FeedbackBaseline).noValue(noRating),
 		b.bars("Feedback over time", "Number of feedback ratings that users gave. When a user changes a rating, the chart shows −1 for "+
 			"the old rating and +1 for the new rating.").
 			partsOver(collectors.RatedResponses, collectors.Rating, ratings...).noValue(noRating),

@@ -37,7 +37,7 @@ func (b *board) handoverTrend() *panel {
 	k, baseline := collectors.ChatsHandoverRate, collectors.HandoverBaseline
 	// Compared with the whole day, the opening hours of a help desk would be a peak every day.
 	peaks := b.ratePeaksBeyond(k, b.usualOver(baseline, peakWindow))
-	return b.rateTrendOver(k, smoothing).withPeaks(peakLine, "the rate", "usual", peaks).withUsual(b.usual(baseline)).noValue(noStartedChats)
+	return b.rateTrendOver(k, baseline, smoothing).withPeaks(peakLine, "the rate", "usual", peaks).noValue(noStartedChats)
 }
 
 // longestWaitChart charts the wait of the user who has been waiting longest. It has no threshold line, because

@@ -118,6 +118,11 @@ func (p *panel) withScaledThresholds(k collectors.KPI, scale axisScale) *panel {
 	} else {
 		*p.Description += alertThresholdNote
 	}
+	return p.withOverriddenThresholds(l, scale)
+}
+
+// withOverriddenThresholds draws the thresholds that overrides set for some bots.
+func (p *panel) withOverriddenThresholds(l limit, scale axisScale) *panel {
 	for _, o := range l.overrides {
 		// The line appears only if a bot of the override is selected.
 		s := p.board.scope

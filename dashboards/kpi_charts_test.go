@@ -66,7 +66,7 @@ func TestChartsReadEveryStepInFull(t *testing.T) {
 	for _, d := range allDashboards(t) {
 		for _, p := range d.Panels {
 			for _, q := range p.Queries() {
-				if *q.Instant {
+				if *q.Instant || *q.LegendFormat == thresholdLine {
 					continue
 				}
 				charts++

@@ -50,8 +50,8 @@ func TestBotThatNeverSentAFallbackHasNoFallbackRate(t *testing.T) {
 	for bot, want := range map[string]map[string]float64{"traced": {}, "fixed": {"Rate": 0}, "shop": {"Rate": 0.1}} {
 		require.InDeltaMapValues(t, want, shownLines(t, b.botChannelTable("", "").kpi("Rate", k), h, end, bot), 1e-9, bot)
 	}
-	require.Empty(t, chartLines(t, &b.rateTrend(k).Panel, h, 14*day, end, "traced"))
-	require.Len(t, chartLines(t, &b.rateTrend(k).Panel, h, 14*day, end, "shop"), 2)
+	require.Empty(t, chartLines(t, &b.rateTrend(k, nil).Panel, h, 14*day, end, "traced"))
+	require.Len(t, chartLines(t, &b.rateTrend(k, nil).Panel, h, 14*day, end, "shop"), 2)
 }
 
 func TestSmallSampleShowsItsValueAndSize(t *testing.T) {

@@ -42,12 +42,8 @@ const latestPoint, usualLine = "last $smoothing", "usual"
 // lastOf returns the name of the dot that ends a line over the given window.
 func lastOf(w promql.Window) string { return "last " + string(w) }
 
-// Sentences for the descriptions of trends.
-const (
-	trailingNote = "\n\nEach point covers the $smoothing before it (see \"Smoothing\")."
-	usualNote    = "\n\nThe dashed green line is the usual value at that time, once the exporter has learned it. " +
-		"Vertical purple lines mark releases."
-)
+// trailingNote is a sentence for the descriptions of trends.
+const trailingNote = "\n\nEach point covers the $smoothing before it (see \"Smoothing\")."
 
 // shortRange is the longest time range in which a trend over whole days also has a line for the window under "Smoothing".
 const shortRange = 12 * time.Hour
@@ -79,22 +75,14 @@ func (b *board) trailing(k collectors.KPI, w, ago promql.Window, by ...metric.La
 	return s.KPI(k, b.sampled(w), ago, by...)
 }
 
-// usual returns the value that a baseline expected in the window under "Smoothing".
-func (b *board) usual(baseline *collectors.Baseline, by ...metric.Label) promql.Expr {
-	return b.usualOver(baseline, smoothing, by...)
-}
-
-func (b *board) usualOver(baseline *collectors.Baseline, w promql.Window, by ...metric.Label) promql.Expr {
-	sum := func(d *metric.Def) promql.Expr {
-		return b.of(d).Is(collectors.BaselineKPI, baseline.Name).In(b.sampled(w), by...)
+// trailingWithIncidents is like trailing, but needs no minimum sample during the incidents of a baseline, which may be nil.
+func (b *board) trailingWithIncidents(baseline *collectors.Baseline, k collectors.KPI, w promql.Window, by ...metric.Label) promql.Expr {
+	s := b.scope
+	s.MinCount = float64(minSampleOf(k))
+	if baseline != nil {
+		s.AnyCountIn = new(b.duringIncident(baseline, by...))
 	}
-	return sum(collectors.BaselineExpected).Per(sum(collectors.BaselineObservations))
-}
-
-// withUsual adds a line with a KPI's usual value.
-func (p *panel) withUsual(e promql.Expr) *panel {
-	*p.Description += usualNote
-	return p.series(usualLine, e, color(positive), dashes())
+	return s.KPI(k, b.sampled(w), "", by...)
 }
 
 // latest adds a dot at the very end of the time range. Grafana rounds that end down to a whole step, so
@@ -106,8 +94,8 @@ func (p *panel) latest(name string, e promql.Expr, fields ...field) *panel {
 
 // withShortWindow adds a thin line over the window under "Smoothing" to a trend over whole days. It appears only in
 // a short time range, such as an alert's, where a line over whole days would hide what has just changed.
-func (p *panel) withShortWindow(name string, k collectors.KPI, c string) *panel {
-	return p.series(name, p.board.trailing(k, smoothing, "").InRangesUpTo(shortRange), color(c), custom("lineWidth", 1))
+func (p *panel) withShortWindow(name string, e promql.Expr, c string) *panel {
+	return p.series(name, e.InRangesUpTo(shortRange), color(c), custom("lineWidth", 1))
 }
 
 // faint draws the comparison period behind a trend. If its line ends early, the legend must not show the panel's text for missing data.
@@ -116,25 +104,38 @@ func faint() []field {
 }
 
 // kpiTrend charts a ratio or an average over a trailing window, and its values in the comparison period.
-func (b *board) kpiTrend(title, description, legend string, k collectors.KPI, w promql.Window) *panel {
-	p := b.trend(title, description+windowNotes[w]+minSampleNote(minSampleOf(k), k)+comparisonLineNote)
+// The baseline is nil if the KPI has no usual value.
+func (b *board) kpiTrend(title, description, legend string, k collectors.KPI, baseline *collectors.Baseline, w promql.Window) *panel {
+	description += windowNotes[w] + minSampleNote(minSampleOf(k), k)
+	if b.UID == overviewUID {
+		baseline = nil // no alert links to the overview, whose queries must stay cheap
+	}
+	if baseline != nil {
+		description += anySampleNote
+	}
+	p := b.trend(title, description+comparisonLineNote)
 	if b.UID != overviewUID {
 		options[timeseries.Options](p).Legend.Calcs = []string{"last"} // the values that a notification quotes
 	}
 	// The dot stands for the line in the legend, because the line's last value is up to a step older.
-	return p.series(legend, b.trailing(k, w, ""), color(primary), custom("fillOpacity", 10), notInLegend()).
+	return p.series(legend, b.trailingWithIncidents(baseline, k, w), color(primary), custom("fillOpacity", 10), notInLegend()).
 		latest(lastOf(w), b.scope.KPI(k, w, ""), color(primary)).
 		series(comparedWith, b.trailing(k, w, compareOffset), faint()...)
 }
 
 // rateTrend charts a ratio with its threshold and its peaks.
-func (b *board) rateTrend(k collectors.KPI) *panel {
-	return b.rateTrendOver(k, smoothing).withPeaks(peakLine, "the rate", overWholeDays, b.ratePeaks(k))
+func (b *board) rateTrend(k collectors.KPI, baseline *collectors.Baseline) *panel {
+	return b.rateTrendOver(k, baseline, smoothing).withPeaks(peakLine, "the rate", overWholeDays, b.ratePeaks(k))
 }
 
-// rateTrendOver charts a ratio over a trailing window, with its threshold.
-func (b *board) rateTrendOver(k collectors.KPI, w promql.Window) *panel {
-	p := b.kpiTrend(k.Name+" over time", k.Description, "rate", k, w).set(unit(unitShare)).withThresholds(k)
+// rateTrendOver charts a ratio over a trailing window, with its threshold, and with its usual value unless the baseline is nil.
+func (b *board) rateTrendOver(k collectors.KPI, baseline *collectors.Baseline, w promql.Window) *panel {
+	p := b.kpiTrend(k.Name+" over time", k.Description, "rate", k, baseline, w).set(unit(unitShare))
+	if baseline == nil {
+		p.withThresholds(k)
+	} else {
+		p.withUsual(k, baseline)
+	}
 	if k.Optional {
 		*p.Description += optionalNote
 	}

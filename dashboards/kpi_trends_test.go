@@ -163,7 +163,9 @@ func TestSingleChatDrawsNoLine(t *testing.T) {
 	h.Load(t, 10*time.Minute, `bot_messages_total{sender="bot"}`+hourlyCounter(oneChat))
 	h.Load(t, 10*time.Minute, `bot_fallbacks_total`+hourlyCounter(oneChat))
 	for _, title := range []string{"Fallback rate over time", "Response time"} {
-		assert.Empty(t, chartLines(t, findPanel(t, allDashboards(t), "bot-chats", title), h, day, time.Unix(0, 0).Add(9*day), ".*"), title)
+		lines := chartLines(t, findPanel(t, allDashboards(t), "bot-chats", title), h, day, time.Unix(0, 0).Add(9*day), ".*")
+		delete(lines, thresholdLine)
+		assert.Empty(t, lines, title)
 	}
 }
 

@@ -22,6 +22,9 @@ const outageRate = 0.1
 // outageSuffix ends the legend of the rate in the short window.
 const outageSuffix = " (" + string(outageWindow) + ")"
 
+// incidentSuffix ends the legend of the latest rate of a subject with an open incident.
+const incidentSuffix = " (now)"
+
 // errorRateChart charts the error rate that a baseline learns, with one line for each bot and each value of the
 // given labels that has had errors.
 func (b *board) errorRateChart(title, description string, baseline *collectors.Baseline, labels ...metric.Label) *panel {
@@ -32,18 +35,28 @@ func (b *board) errorRateChart(title, description string, baseline *collectors.B
 	failed := func(w promql.Window) promql.Expr { return b.scope.Count(k.Numerator, w, "", by...) }
 	// The failed calls select the providers and models, so the query for all calls needs no such filters.
 	all := func(w promql.Window) promql.Expr { return b.withoutFilters().Count(k.Denominator, w, "", by...) }
-	rate := func(w promql.Window) promql.Expr { return failed(w).Div(all(w).Where(">=", minTrendCalls)) }
+	enough := func(w promql.Window) promql.Expr { return all(w).Where(">=", minTrendCalls) }
+	inIncident := func(e promql.Expr) promql.Expr { return e.And(b.duringIncident(baseline, subject...), subject...) }
+	rate := failed(smoothing).Per(enough(smoothing).Or(inIncident(all(smoothing))))
+	latestRate := failed(smoothing).Per(all(smoothing))
+	outage := failed(outageWindow).Div(enough(outageWindow)).Where(">", outageRate)
 	outageNote := fmt.Sprintf(" Shaded areas show the rate over only %s, where that exceeds %v%%.", outageWindow, 100*outageRate)
 
 	// The usual line comes first, so that it takes up the green in Grafana's palette. The legend names the worst
-	// line first, even if its outage has ended.
-	return b.trend(title, description+trailingNote+minSampleNote(minTrendCalls, k)+outageNote+usualNote).set(unit(unitShare)).
-		series(usualLine+", "+legendOf(subject...), b.usual(baseline, subject...), color(positive), dashes(), notInLegend()).
-		series(legendOf(by...), rate(smoothing)).
-		latest(latestPoint+", "+legendOf(by...), failed(smoothing).Per(all(smoothing)), notInLegend()).
-		series(legendOf(by...)+outageSuffix, rate(outageWindow).Where(">", outageRate), color(negative), custom("fillOpacity", 25),
+	// line first, even if its outage has ended. It also names the dots of an incident, which can be newer than the last step.
+	p := b.trend(title, description+trailingNote+minSampleNote(minTrendCalls, k)+anySampleNote+outageNote+usualNote).set(unit(unitShare)).
+		series(usualLine+", "+legendOf(subject...), b.usualOver(baseline, smoothing, subject...), color(positive), dashes(), notInLegend()).
+		series(legendOf(by...), rate).
+		latest(latestPoint+", "+legendOf(by...), latestRate, notInLegend()).
+		latest(legendOf(by...)+incidentSuffix, inIncident(latestRate), color(negative)).
+		series(legendOf(by...)+outageSuffix, outage, color(negative), custom("fillOpacity", 25),
 			custom("lineWidth", 1), custom("showPoints", common.VisibilityModeAlways), custom("pointSize", 4)).
-		withThresholds(k).withRankedLegend("Max", "max")
+		withRankedLegend("Max", "max")
+
+	// The ranges of many subjects would hide each other, so the chart has the highest, preferably of a subject with an incident.
+	incidents := b.ofBaseline(collectors.IncidentStart, baseline).AtEnd().Each().Where(">", 0).Max(subject...)
+	subjects := incidents.OrElse(b.ofBaseline(collectors.BaselineObservations, baseline).Each().Max(subject...))
+	return p.withBadDay(k, baseline, b.badDay(baseline, subject...).And(subjects).Max(), notInLegend())
 }
 
 // errorsChart charts the failed LLM calls by error type.

@@ -52,6 +52,7 @@ func latestLLMValues(t *testing.T, title string, data promtest.History) map[stri
 	require.NoError(t, err)
 	v.Smoothing = 15 * time.Minute
 	lines := linesInView(t, chart, data, v, ".*")
+	delete(lines, thresholdLine)
 	for name, points := range lines {
 		if dot, ok := lines[latestStep+name]; ok {
 			points = dot
@@ -181,4 +182,19 @@ func TestCostPanelsShowNoFalseZero(t *testing.T) {
 		}
 	}
 	require.Equal(t, 4, checked, "expected two tiles and two tables")
+}
+
+// A new installation makes five calls seven minutes ago, which is after the last step of the tile's subquery.
+func TestLatencyIncludesTheFirstCalls(t *testing.T) {
+	var h promtest.History
+	for _, series := range []string{`_bucket{le="2.0"}`, `_bucket{le="+Inf"}`, `_count`} {
+		h.Load(t, time.Minute, "bot_llm_duration_seconds"+series+" _x120 0 5x7")
+	}
+	h.Load(t, time.Minute, `bot_llm_duration_seconds_bucket{le="1.0"} _x120 0x8`)
+	tile := findPanel(t, allDashboards(t), "bot-llm", "LLM latency")
+	end := time.Unix(0, 0).Add(128 * time.Minute)
+	for _, length := range []time.Duration{time.Hour, day, 7 * day} {
+		require.InDeltaSlice(t, []float64{1.95}, chartLines(t, tile, h, length, end, ".*")["duration, p95"], 1e-9, "range %s", length)
+	}
+	require.Empty(t, chartLines(t, tile, h, 5*time.Minute, end, ".*"), "the calls are before the time range")
 }

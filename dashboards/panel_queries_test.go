@@ -53,6 +53,14 @@ func TestQueriesAreShort(t *testing.T) {
 			require.LessOrEqual(t, len(q.Expr), 2*400, where)
 			return
 		}
+		if strings.Contains(q.Expr, promql.End) && strings.Contains(q.Expr, "kpi=") { // these queries also look for an incident
+			require.LessOrEqual(t, len(q.Expr), 1000, where)
+			return
+		}
+		if *q.LegendFormat == badDayLine || strings.Contains(q.Expr, ":$__interval]") && *q.Instant { // these have three or more counters
+			require.LessOrEqual(t, len(q.Expr), 700, where)
+			return
+		}
 		value, _, _ := strings.Cut(q.Expr, "\nand on () last_over_time(") // the check for a complete earlier period is on its own line
 		require.LessOrEqual(t, len(value), 400, where)
 	})

@@ -39,9 +39,10 @@ func qualityBoard(b *board) {
 			settled, collectors.Containment).noValue(noEvaluation).withWidth(6),
 	)
 	b.line(chartHeight,
-		b.rateTrend(collectors.BlockedChecks).noValue(noCheck),
+		b.rateTrend(collectors.BlockedChecks, nil).noValue(noCheck),
 		b.trend("Average evaluation score", collectors.ScoreByEvaluator.Description+trailingNote+comparisonLineNote).
-			series(evaluator, b.trailing(collectors.AverageEvaluationScore, smoothing, "", collectors.Evaluator)).
+			series(evaluator, b.trailingWithIncidents(collectors.EvaluationBaseline, collectors.AverageEvaluationScore, smoothing,
+				collectors.Evaluator)).
 			latest(latestPoint+", "+evaluator, b.scope.KPI(collectors.AverageEvaluationScore, smoothing, "", collectors.Evaluator), notInLegend()).
 			series(evaluator+", "+comparedWith, b.trailing(collectors.AverageEvaluationScore, smoothing, compareOffset, collectors.Evaluator),
 				faint()...).

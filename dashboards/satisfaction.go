@@ -30,9 +30,8 @@ func satisfactionModule() module {
 // csatTrend charts the first rating of each chat, as the alerts do.
 func (b *board) csatTrend() *panel {
 	const description = "Average of the first customer satisfaction (CSAT) rating of each chat, from 1 to 5."
-	return b.kpiTrend("CSAT score over time", description, "CSAT score", collectors.AverageFirstScore, smoothing).
-		withUsual(b.usual(collectors.CSATBaseline)).
-		withThresholds(collectors.AverageCSAT).set(unit(unitPlain), anyMinimum(), axisMax(5)).
+	return b.kpiTrend("CSAT score over time", description, "CSAT score", collectors.AverageFirstScore, collectors.CSATBaseline, smoothing).
+		withUsual(collectors.AverageCSAT, collectors.CSATBaseline).set(unit(unitPlain), anyMinimum(), axisMax(5)).
 		chart(func(c *timeseries.FieldConfig) { c.AxisSoftMin = new(3.0) }).noValue(noVote) // an axis from 1 would flatten a drop
 }
 
@@ -56,7 +55,7 @@ func satisfactionBoard(b *board) {
 	b.statusLine()
 	b.line(chartHeight,
 		b.linkToBreakdowns(b.csatTrend()),
-		b.rateTrend(collectors.ResponseRate).noValue(noSurvey),
+		b.rateTrend(collectors.ResponseRate, nil).noValue(noSurvey),
 		b.lines("Ratings over time", "Number of chats that received a CSAT rating.").
 			series("ratings", b.perStep(countAll(collectors.CSATScore)), color(primary)).
 			watchedBy("BotEventsMissing").noValue(noVote).withWidth(6),

@@ -40,13 +40,13 @@ func (b *board) segmentTrend(chats outcomeCounts) *panel {
 			return b.of(d).Is(collectors.BaselineKPI, collectors.SegmentBaseline.Name).Is(d.Label(outcomeLabel.Name), outcome).In(b.sampled(w))
 		}
 		usual := learned(collectors.BaselineExpected).Per(learned(collectors.BaselineObservations))
-		p.series(name, b.trailing(rate(outcome), w, ""), color(c)).
+		p.series(name, b.trailingWithIncidents(collectors.SegmentBaseline, rate(outcome), w), color(c)).
 			latest(lastOf(w)+", "+outcome, b.scope.KPI(rate(outcome), w, ""), color(c), notInLegend()).
 			series(usualLine+", "+outcome, usual, color(positive), dashes())
 	}
 	add("abandoned", "abandoned", smoothing, negative)
 	add("escalated", "escalated ("+string(wholeDays)+")", wholeDays, second)
-	return p.withShortWindow("escalated", rate("escalated"), second).
+	return p.withShortWindow("escalated", b.trailingWithIncidents(collectors.SegmentBaseline, rate("escalated"), smoothing), second).
 		set(unit(unitShare)).watchedBy("BotSegmentUnhealthy").noValue("No segments, or no such chats")
 }
 

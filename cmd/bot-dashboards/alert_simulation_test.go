@@ -86,10 +86,10 @@ var alertInputs = sync.OnceValue(func() []*metric.Def {
 	return list
 })
 
-// recordBlocks backfills the alerts' inputs while count applies events, and returns the directory of the Prometheus blocks.
-func recordBlocks(t *testing.T, job string, steps backfill.Range, count func(*collectors.Set)) string {
+// recordBlocks backfills the alerts' inputs and more metrics while count applies events, and returns the directory of the blocks.
+func recordBlocks(t *testing.T, job string, steps backfill.Range, count func(*collectors.Set), more ...*metric.Def) string {
 	t.Helper()
-	steps.Filter = func(d *metric.Def) bool { return slices.Contains(alertInputs(), d) }
+	steps.Filter = func(d *metric.Def) bool { return slices.Contains(alertInputs(), d) || slices.Contains(more, d) }
 	set := collectors.New(collectors.Defaults())
 	recorder, ctx := backfill.Record(t.Context(), set, steps, oneWeek, t.TempDir())
 	defer recorder.Close()

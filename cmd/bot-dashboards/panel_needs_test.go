@@ -207,10 +207,12 @@ func allPanels(t *testing.T) []panelInputs {
 			continue
 		}
 		for _, p := range d.Panels {
-			if slices.ContainsFunc(p.Metrics, func(m *metric.Def) bool { return m.Name == "ALERTS" }) {
+			if len(p.Metrics) > 0 && p.Metrics[0].Name == "ALERTS" {
 				continue // such a panel is empty whenever all is well
 			}
-			inputs := panelInputs{board: d.Title, title: strings.ReplaceAll(*p.Title, " (last $window)", ""), metrics: p.Metrics}
+			// A chart loses no data without an incident.
+			metrics := slices.DeleteFunc(slices.Clone(p.Metrics), func(m *metric.Def) bool { return m == collectors.IncidentStart })
+			inputs := panelInputs{board: d.Title, title: strings.ReplaceAll(*p.Title, " (last $window)", ""), metrics: metrics}
 			for _, q := range p.Queries() {
 				inputs.addQuery(q.Expr)
 			}

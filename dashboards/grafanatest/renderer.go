@@ -207,9 +207,10 @@ func StyleOf(p *dashboards.Panel, ref, name string) FieldStyle {
 func (style *FieldStyle) set(f dashboard.DynamicConfigValue) {
 	switch v := f.Value.(type) {
 	case string:
-		if f.Id == "unit" {
+		switch f.Id {
+		case "unit":
 			style.unit = v
-		} else {
+		case "displayName":
 			style.name = v
 		}
 	case dashboard.FieldColor:

@@ -51,7 +51,11 @@ func (s Scope) kpi(k collectors.KPI, w, ago Window, by []metric.Label) Expr {
 		return part
 	}
 	part = s.ZeroIfMissing(k, part, w, by...)
-	e := part.per(s.SampleSize(k, w, ago, by...), s.MinCount)
+	sample := s.SampleSize(k, w, ago, by...)
+	e := part.per(sample, s.MinCount)
+	if s.AnyCountIn != nil {
+		e = part.Per(sample.Where(">=", s.MinCount).Or(sample.And(*s.AnyCountIn)))
+	}
 	if k.Bounds != nil {
 		e = e.Func("clamp", k.Bounds...)
 	}

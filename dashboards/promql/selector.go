@@ -37,6 +37,8 @@ type Scope struct {
 	Anchored   bool           // use anchored range selectors, which give whole numbers but need a Prometheus feature flag
 	MinCount   float64        // minimum denominator; a KPI ratio with a smaller one has no result
 	UserWindow string         // rolling window for unique users
+	// AnyCountIn has a series for each result of a KPI ratio to which MinCount does not apply. It may be nil.
+	AnyCountIn *Expr
 	// Installation lists the target labels that identify an installation, so that queries can group by them.
 	Installation []metric.Label
 	// HideUnknown omits the KPI values that would mislead a reader. These are the values of bots that

@@ -69,7 +69,7 @@ var kpiScenarios = append(worseThanUsual(), []scenario{
 		},
 	},
 	{
-		rule: "BotHandoverWaitingNow now", lasts: 35 * minute, step: 10 * minute, chart: above("longest wait", thresholdLine),
+		rule: "BotHandoverWaitingNow now", lasts: 35 * minute, step: 10 * minute, chart: above("longest wait", ownStart),
 		inputs: inputs{
 			"longest wait": timer("bot_handover_oldest_recent_wait_seconds"),
 			"requests":     counter(`bot_handover_requests_total{via="takeover"}`, 30, 30),

@@ -52,17 +52,18 @@ func TestEveryAlertLinkOpensAChartOfTheProblem(t *testing.T) {
 }
 
 func TestOverviewLinksToTheStartOfALongIncident(t *testing.T) {
-	const series = `alertname="BotHandoverRateHigh",module="handover",severity="warning",bot="shop"`
+	const series = `alertname="BotHandoverRateHigh",module="handover",severity="warning",baseline="learned",bot="shop"`
 	boards, err := dashboards.All(dashboards.Defaults())
 	require.NoError(t, err)
 	b := browser{boards: boards, now: time.Unix(0, 0).Add(30 * time.Hour)}
 	b.history.Load(t, time.Hour, `ALERTS{alertstate="firing",`+series+`} 1x30`)
 	b.history.Load(t, time.Hour, `ALERTS_FOR_STATE{`+series+`} 600x30`)
+	b.history.Load(t, time.Hour, `bot_incident_start_timestamp_seconds{bot="shop",kpi="handover"} 300x30`)
 
 	alert := promtest.Alert{Name: "BotHandoverRateHigh", Labels: labels.FromStrings("bot", "shop")}
 	link, err := url.Parse(b.alertLink(t, "Firing alerts", alert))
 	require.NoError(t, err)
-	assert.Equal(t, "now-29h-3h", link.Query().Get("from"))
+	assert.Equal(t, "now-2d", link.Query().Get("from"))
 }
 
 func TestLinksOfTunedAlertsOpenAChartOfTheProblem(t *testing.T) {
@@ -152,11 +153,9 @@ func (b browser) requireProblemVisible(t *testing.T, address string, longest tim
 	require.Equal(t, "now", parameters.Get("to"), address)
 	var length time.Duration
 	if text, relative := strings.CutPrefix(parameters.Get("from"), "now-"); relative {
-		for term := range strings.SplitSeq(text, "-") {
-			parsed, err := model.ParseDuration(term)
-			require.NoError(t, err, address)
-			length += time.Duration(parsed)
-		}
+		parsed, err := model.ParseDuration(text) // Grafana's time picker would show only the first of several offsets
+		require.NoError(t, err, address)
+		length = time.Duration(parsed)
 	} else {
 		length = b.now.Sub(unixMillis(t, text)).Round(time.Hour)
 	}

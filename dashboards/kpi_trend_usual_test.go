@@ -1,0 +1,100 @@
+package dashboards
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
+)
+
+var usualHistoryEnd = time.Unix(0, 0).Add(5 * time.Hour)
+
+// loadBaseline adds the counters of a baseline with 100 observations in every step.
+func loadBaseline(t *testing.T, h *promtest.History, labels string, expected, tolerance int) {
+	t.Helper()
+	for name, step := range map[string]int{"observations": 100, "expected": expected, "tolerance": tolerance} {
+		h.Load(t, 5*time.Minute, fmt.Sprintf("bot_baseline_%s_total{%s} 0+%dx60", name, labels, step))
+	}
+}
+
+func TestBadDayLiesOnTheWorseSideOfTheUsualValue(t *testing.T) {
+	for _, c := range []struct {
+		uid, title, kpi     string
+		expected, tolerance int
+		want                float64
+	}{
+		{"bot-handover", "Chat handover rate over time", "handover", 10, 4, 0.14},
+		{"bot-chats", "Fallback rate over time", "fallback", 5, 3, 0.08},
+		{"bot-chats", abandonmentChart, "abandonment", 5, 4, 0.09},
+		{"bot-llm", llmErrorChart, "llm_errors", 1, 3, 0.04},
+		{"bot-feedback", "Positive feedback rate over time", "negative_feedback", 20, 10, 0.7},
+		{"bot-satisfaction", "CSAT score over time", "csat", 420, 30, 3.9},
+	} {
+		t.Run(c.kpi, func(t *testing.T) {
+			var h promtest.History
+			loadBaseline(t, &h, fmt.Sprintf("kpi=%q", c.kpi), c.expected, c.tolerance)
+			lines := chartLines(t, findPanel(t, allDashboards(t), c.uid, c.title), h, time.Hour, usualHistoryEnd, ".*")
+			assert.InDeltaSlice(t, slices.Repeat([]float64{c.want}, 13), lines[badDayLine], 1e-9)
+		})
+	}
+}
+
+func TestToolChartPrefersTheBadDayOfTheToolWithAnIncident(t *testing.T) {
+	chart := findPanel(t, allDashboards(t), "bot-llm", "Tool error rate (all models)")
+	var h promtest.History
+	loadBaseline(t, &h, `kpi="tool_errors",tool="flaky"`, 30, 10)
+	loadBaseline(t, &h, `kpi="tool_errors",tool="search"`, 1, 3)
+	assert.InDelta(t, 0.4, chartLines(t, chart, h, time.Hour, usualHistoryEnd, ".*")[badDayLine][0], 1e-9)
+
+	h.Load(t, 5*time.Minute, `bot_incident_start_timestamp_seconds{kpi="tool_errors",tool="search"} 0x59 17000`)
+	assert.InDelta(t, 0.04, chartLines(t, chart, h, time.Hour, usualHistoryEnd, ".*")[badDayLine][0], 1e-9)
+}
+
+func TestDefaultThresholdIsDrawnOnlyWhileItMatters(t *testing.T) {
+	chart := findPanel(t, allDashboards(t), "bot-chats", "Fallback rate over time")
+	var h promtest.History
+	threshold := func() []float64 {
+		return slices.Compact(chartLines(t, chart, h, time.Hour, usualHistoryEnd, ".*")[thresholdLine])
+	}
+	fire := func(rule string) {
+		h.Load(t, 5*time.Minute, `ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="`+rule+`"} _x59 1 1`)
+	}
+	assert.Empty(t, threshold(), "without data")
+	h.Load(t, 5*time.Minute, `bot_fallbacks_total 1+1x60`)
+	assert.Equal(t, []float64{0.2}, threshold(), "without a usual value")
+	loadBaseline(t, &h, `kpi="fallback"`, 5, 3)
+	assert.Empty(t, threshold(), "with a usual value")
+	fire("learned")
+	assert.Empty(t, threshold(), "during an incident")
+	fire("fixed")
+	assert.Equal(t, []float64{0.2}, threshold(), "while the threshold's rule fires")
+}
+
+func TestChosenThresholdKeepsItsLine(t *testing.T) {
+	for _, settings := range []string{"above: 0.2", "above: 0.15", "severity: critical", "sensitivity: off"} {
+		t.Run(settings, func(t *testing.T) {
+			cfg, _, err := Load(strings.NewReader("rules: {alerts: {BotFallbackRateHigh: {" + settings + "}}}"))
+			require.NoError(t, err)
+			boards, err := All(cfg)
+			require.NoError(t, err)
+			assert.NotNil(t, findPanel(t, boards, "bot-chats", "Fallback rate over time").FieldConfig.Defaults.Thresholds)
+		})
+	}
+}
+
+// One call fails every 15 minutes from 2:00. The exporter reports the incident from 3:00 to 4:00.
+func TestLineOfARareToolIsDrawnDuringAPastIncident(t *testing.T) {
+	chart := findPanel(t, allDashboards(t), "bot-llm", "Tool error rate (all models)")
+	var h promtest.History
+	h.Load(t, 15*time.Minute, `bot_tool_calls_total{bot="shop",tool="search",error="503"} 0x8 1+1x7 8x4`)
+	assert.NotContains(t, chartLines(t, chart, h, 5*time.Hour, usualHistoryEnd, ".*"), "shop search")
+
+	h.Load(t, 5*time.Minute, `bot_incident_start_timestamp_seconds{bot="shop",kpi="tool_errors",tool="search"} 0x35 7200x11 0x12`)
+	assert.Equal(t, slices.Repeat([]float64{1}, 12), chartLines(t, chart, h, 5*time.Hour, usualHistoryEnd, ".*")["shop search"])
+}
