@@ -38,11 +38,12 @@ func TestWhyFindsAFailingTool(t *testing.T) {
 	for args, wantText := range map[string]string{
 		"botchatsabandoned": `^Since 2026-03-02 \d\d:\d\d UTC, \d\d% of \d+ chats were abandoned, compared with \d+% before\.\n\n` +
 			`Likely cause: tool "orders": time out\n  \d+% of \d+ matching chats were abandoned\. There were no matching chats before\.\n  Example chats: c-\w+ and c-\w+\n`,
-		"Abandoned --bot=shop --from=2026-03-02T11:00:00Z":            `^Since 2026-03-02 11:00 UTC, \d+% of \d+ chats were abandoned, compared with \d+% before\.\n\nLikely cause: tool "orders": time out\n`,
+		"Abandoned --bot=shop --from=2026-03-02T11:00:00Z":            `^Since 2026-03-02 11:13 UTC, \d+% of \d+ chats were abandoned, compared with \d+% before\.\nThe problem began later than --from\.\n\nLikely cause: tool "orders": time out\n`,
 		"BotSilent --chat-url=https://crm.example/?chat={chat}&tab=1": `\n  Example chats: https://crm\.example/\?chat=c-\w+&tab=1 and `,
 		"BotChatsAbandoned --to=2026-03-02":                           `^Since .* UTC, \d\d% of \d+ chats were abandoned`, // --to includes the whole day.
 		"BotCSATLow": `^Overall, \d+% of \d+ CSAT ratings were 3 or lower on the 5-point scale\.\n\nNo likely cause was found\.\n` +
 			`For other things to check, see the runbook for the BotCSATLow alert\.\nExamples of affected chats: c-\w+ and c-\w+\n$`,
+		"BotChatsAbandoned --from=2026-01-01":         `^Since 2026-03-02 11:13 UTC, .*\n.*\n\nLikely cause: tool "orders"`,
 		"BotChatsAbandoned --to=2026-03-02T10:30:00Z": `^Overall, \d+% of \d+ chats were abandoned\.\n\nNo likely cause was found\.\n`,
 	} {
 		t.Run(args, func(t *testing.T) {
@@ -58,7 +59,6 @@ func TestWhyFindsAFailingTool(t *testing.T) {
 		"BotSilnt":                                 `did you mean "BotSilent"?`,
 		"BotSilent --from=2027-01-01":              `no events in the selected period; the available events are from 2026-03-02 08:0`,
 		"BotSilent --to=2026-03-01":                `no events in the selected period; the available events are from 2026-03-02 08:0`,
-		"BotSilent --from=2026-01-01":              `no chats before --from`,
 		"BotSilent --to=2026-03-02T08:01:00Z":      `found no chats to analyze; `,
 		"BotSilent --from=soon":                    `invalid --from: expected a day (2026-12-01), a month (2026-12), a time ("2026-12-01 09:00", 09:00, RFC 3339 or Unix time) or a relative time (7d, yesterday, now-1M/M), but got "soon"`,
 		"BotSilent --chat-url=https://crm.example": `invalid --chat-url: expected a URL that contains {chat}`,
@@ -122,7 +122,7 @@ func TestWhyDistinguishesTypesOfCauses(t *testing.T) {
 			}
 			return "desktop", 0.04
 		},
-		`The problem is not limited to a particular topic, tool or model\.\n  [56]\d% of 211 bot messages were fallbacks, compared with \d+% before\.\n  Example chats: c\d+ and c\d+\n` +
+		`No topic, tool or model stands out, but the data does not rule one out\.\n  [56]\d% of 211 bot messages were fallbacks, compared with \d+% before\.\n  Example chats: c\d+ and c\d+\n` +
 			`\nThe bot shop had a release at 2026-12-23 23:50 UTC\. To check that release, run: \S+ verdict --from=2026-12-23T23:50:00Z --bot=shop --channel=web --events=\S+/events\.ndjson\n\nCheck the bot itself`: func() (string, float64) {
 			return []string{"desktop", "mobile"}[rng.IntN(2)], 0.6
 		},

@@ -125,7 +125,7 @@ func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
 		"a new language does not excuse the old one": {func(c *commandtest.ScriptedChat) {
 			c.Fields = choose(c.Released && c.Chance(0.5), `,"language":"de"`, `,"language":"en"`)
 			c.Reply = choose(c.Chance(0.1) || c.Released && c.Chance(0.3), `,"fallback":true`, "")
-		}, exitWorse, "Containment rate .* worse", "The problem is not limited"},
+		}, exitWorse, "Containment rate .* worse", "No topic, tool or model stands out"},
 		"an evaluator has a new label": {func(c *commandtest.ScriptedChat) {
 			c.More = [][2]string{{"evaluation.given", `,"evaluator":"judge","score":0.5,"label":` + choose(billing(c), `"made up"`, `"ok"`)}}
 		}, exitUndecided, "judge, made up changed greatly", topic},

@@ -94,6 +94,31 @@ func (s *sample) rest(causes []candidate, from int) *Group {
 	return &g
 }
 
+// ruledOut returns the dimensions in which no single value can account for a rise that began at the given index, because the cases
+// without that value are clearly worse too. A dimension of which the cases say nothing is not ruled out.
+func (s *sample) ruledOut(from int) (list []chats.Dimension) {
+	now, allNow := s.count(from, len(s.cases), nil)
+	before, allBefore := s.count(0, from, nil)
+	scores := map[chats.Dimension][]float64{}
+	for n, value := range s.values {
+		if now[n].all == 0 {
+			continue
+		}
+		others := allNow.minus(now[n])
+		usual := allBefore.minus(before[n])
+		if usual.all < minCases {
+			usual = allBefore
+		}
+		scores[value.Dimension] = append(scores[value.Dimension], excessScore(minOddsRatio, others, usual, others, usual))
+	}
+	for _, dimension := range []chats.Dimension{chats.Segment, chats.Topic, chats.Tool, chats.Model} {
+		if scores[dimension] != nil && slices.Min(scores[dimension]) >= minContrastScore {
+			list = append(list, dimension)
+		}
+	}
+	return list
+}
+
 // breakdowns says who is affected by a rise that began at the given index. It lists the bots and the channels if there are several,
 // and each other dimension that has both affected and clearly unaffected values.
 func (s *sample) breakdowns(from int) (list []Breakdown) {

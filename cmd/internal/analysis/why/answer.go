@@ -95,7 +95,8 @@ type Cause struct {
 	// with these attributes became more frequent, but their failure rate did not clearly rise. It
 	// is how many of them there would be if their share of the traffic had stayed the same.
 	ExpectedCases int
-	Chats         []string // IDs of example chats with a failure, from different users
+	RuledOut      []chats.Dimension // set only if Values is nil; see sample.ruledOut
+	Chats         []string          // IDs of example chats with a failure, from different users
 }
 
 // compare compares the period [from, until] with the time before it, and finds what the additional
@@ -110,13 +111,20 @@ func (c *Cases) compare(cases []judgedCase, from, until time.Time) Answer {
 	if len(c.Periods) > 1 {
 		s.recent = c.Periods[len(c.Periods)-1].From.UnixNano()
 	}
-	a, s := s.explain(from, until)
+	a, compared := s.explain(from, until)
 	if a.Causes == nil && !from.IsZero() {
-		s.compareReleases(&a, a.Before.All)
+		compared.compareReleases(&a, a.Before.All)
 	}
-	a.Weighted = s.weightedPercent(a)
+	// A problem that began long after the given start may barely show in the rate of the whole period.
+	if a.Causes == nil && !from.IsZero() {
+		if later, part := s.compare(suspicion{}, until); later.Causes != nil && later.Since.After(from) {
+			a = later
+			compared = part
+		}
+	}
+	a.Weighted = compared.weightedPercent(a)
 	if c.question.abandonment {
-		a.Endings = countEndings(s.cases[a.Before.All:], s.cases[:a.Before.All], cases)
+		a.Endings = countEndings(compared.cases[a.Before.All:], compared.cases[:a.Before.All], cases)
 	}
 	a.Rejections = c.rejections.rise(c.set, until)
 	return a
@@ -159,6 +167,12 @@ func (s *sample) compare(suspected suspicion, until time.Time) (Answer, *sample)
 			compared = s.upTo(end)
 		}
 	}
+	if later := compared.laterStart(f, from); !later.IsZero() {
+		if undiluted := compared.search(later); undiluted.causes != nil {
+			f = undiluted
+			from = later
+		}
+	}
 	a := compared.describe(f, from, until)
 	a.Overall = overall
 	a.Outages = outages
@@ -191,6 +205,9 @@ func (s *sample) describe(f finding, from, until time.Time) Answer {
 		cause := Cause{Values: s.attributes(found), Share: share(now, found), Before: share(before, found), Chats: exampleChats(now, found)}
 		if was := cause.Before; found.factors != nil && was.All > 0 && !cause.clearlyWorseThan(was) {
 			cause.ExpectedCases = int(math.Round(float64(was.All) / float64(len(before)) * float64(len(now))))
+		}
+		if found.factors == nil {
+			cause.RuledOut = s.ruledOut(at)
 		}
 		a.Causes = append(a.Causes, cause)
 	}

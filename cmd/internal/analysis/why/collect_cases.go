@@ -10,6 +10,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -57,6 +58,7 @@ type Cases struct {
 	question   *Question
 	set        *collectors.Set
 	zone       *time.Location
+	timeouts   func(channel string) session.Timeouts
 	judged     []judgedCase
 	lastActive []int64               // of each chat, if the question has an idle timeout
 	factorSets map[string]*factorSet // keyed by the encoded attribute IDs
@@ -84,7 +86,7 @@ func New(question *Question, cfg collectors.Config) (*Cases, *collectors.Set) {
 	create := func(q *Question) *Cases {
 		return &Cases{
 			Reader: reader, Missing: q.needs, question: q, set: set, zone: cmp.Or(cfg.Session.Location, time.UTC),
-			factorSets: map[string]*factorSet{}, sources: newSources(), rejections: log,
+			factorSets: map[string]*factorSet{}, sources: newSources(), rejections: log, timeouts: cfg.Session.TimeoutsByChannel(),
 		}
 	}
 	c := create(question)

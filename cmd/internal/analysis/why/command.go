@@ -26,7 +26,8 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		"chats are shown as links, with {chat} replaced by the chat ID.").PlaceHolder("URL").String()
 	maxEvents := addMaxEventsFlag(cmd)
 	flags := input.AddFlags(cmd, "warn", cli.AnalysisCommand{
-		From:    "Time at which the problem began. By default, the command looks for the time of the most significant change. " + report.TimeHelp,
+		From: "Earliest time at which the problem can have begun. By default, the command looks for the time of the most significant " +
+			"change. " + report.TimeHelp,
 		To:      "End of the period to analyze. Defaults to now. " + input.ToHelp,
 		Format:  "Output format: text or json. By default, the format follows the file extension of --output, or is text.",
 		Formats: []string{"text", "json"},
@@ -61,7 +62,8 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		if span.To.IsZero() {
 			span.To = stored.To
 		}
-		if span.From.After(stored.To) || span.To.Before(stored.From) {
+		startsTooLate := span.From.After(stored.To) && !question.Traffic // if all traffic has stopped, the period has no events
+		if startsTooLate || span.To.Before(stored.From) {
 			return 2, fmt.Errorf("no events in the selected period; the available events are %s", stored)
 		}
 		if err := cases.CheckFilterMatched(read.set); err != nil {
@@ -72,6 +74,12 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			return 1, err
 		}
 		answer := cases.Explain(span.From, span.To)
+		// The start in a notification can be older than the bot, or than the oldest stored event.
+		lacksPast := answer.Before.All == 0 && !answer.SideBySide && !question.Traffic
+		if lacksPast {
+			span.From = time.Time{}
+			answer = cases.Explain(span.From, span.To)
+		}
 		judgedUntil := cases.JudgedUntil()
 		// An export can end in the middle of chats, which then look abandoned. A problem that seems to
 		// begin only in those last minutes is therefore not reported.
@@ -85,11 +93,11 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			return 1, noCasesError(question, log)
 		case answer.Before.All == 0 && question.Traffic:
 			return 1, errors.New("no earlier day to compare the traffic with; the events must include the same hours of an earlier day")
-		case answer.Before.All == 0 && !answer.SideBySide:
-			return 1, errors.New("no chats before --from to compare with; choose a later time, or omit --from")
 		}
 		r := result{Answer: answer, question: answer.Question, link: *link, zone: in.Config.KPIs.Session.Location, read: read.coverage}
 		r.bot = flags.Bot
+		r.from = span.From
+		r.lacksPast = lacksPast
 		r.next = flags.NewFollowUp(in, read.ReadResult)
 		if !answer.Since.IsZero() {
 			r.release = cases.NearestRelease(answer.Since)

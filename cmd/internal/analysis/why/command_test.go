@@ -42,7 +42,7 @@ Likely cause: device "mobile"
 
 shop was released
 `},
-		"all chats are affected": {Answer{Causes: []Cause{{Share: half, Before: tenth, Chats: []string{"d/e"}}}}, nil, "", `
+		"all chats are affected": {Answer{Causes: []Cause{{Share: half, Before: tenth, Chats: []string{"d/e"}, RuledOut: everyKind}}}, nil, "", `
 The problem is not limited to a particular topic, tool or model.
   50% of 40 chats were abandoned, compared with 10% before.
   Example chats: d/e

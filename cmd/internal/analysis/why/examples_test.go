@@ -124,6 +124,7 @@ func explainExample(t *testing.T, example string) (*Cases, Answer) {
 	require.NoError(t, err)
 	c, set := New(q, cfg)
 	c.Segment = flags["segment"]
+	c.Channel = flags["channel"]
 	c.Periods = hourRanges(flags["read"])
 	c.Until = hour(flags["to"])
 	var events []*event.Event
@@ -162,6 +163,9 @@ func describeAnswer(a *Answer) string {
 	}
 	for _, c := range a.Causes {
 		add("cause [%s]: %v to %v, %d expected cases, %d examples", c.Values, c.Before, c.Share, c.ExpectedCases, len(c.Chats))
+		if c.RuledOut != nil {
+			add("ruled out: %v", c.RuledOut)
+		}
 	}
 	if a.Rest != nil {
 		add("rest %s: %v to %v", a.Rest.Status, a.Rest.Before, a.Rest.Now)

@@ -7,11 +7,29 @@ import (
 	"time"
 )
 
-// Explain answers the question. If it covers two rates, Explain returns the answer about the rate that has the stronger evidence of a rise.
+// Explain answers the question about the period from the given start, which can be zero.
 func (c *Cases) Explain(from, until time.Time) Answer {
 	if c.question.Traffic {
 		return c.explainTraffic(from, until)
 	}
+	a := c.explainRates(from, until)
+	if from.IsZero() || !c.question.abandonment {
+		return a
+	}
+	// Alerts and reports count the outcome of a chat when the chat times out, which can be a day after its last event.
+	timeouts := c.timeouts(c.Channel)
+	for _, delay := range slices.Compact([]time.Duration{timeouts.Idle, timeouts.Operator}) {
+		earlier := c.explainRates(from.Add(-delay), until)
+		isClearer := a.Causes == nil || earlier.evidence() > a.evidence()+minContrastScore
+		if earlier.Causes != nil && earlier.Since.Before(from) && !earlier.SideBySide && isClearer {
+			a = earlier
+		}
+	}
+	return a
+}
+
+// explainRates returns the answer about the rate with the stronger evidence of a rise, if the question covers two rates.
+func (c *Cases) explainRates(from, until time.Time) Answer {
 	a := c.explainItems(from, until)
 	if c.second == nil {
 		return a

@@ -1,5 +1,7 @@
 package why
 
+import "time"
+
 // earliestOnset returns the lowest index at which a problem may begin, given the lowest index for cases without gaps.
 func (s *sample) earliestOnset(withoutGaps int) int {
 	if s.recent == 0 {
@@ -73,6 +75,27 @@ func (s *sample) candidateOnset(c candidate, from int) int {
 		}
 	}
 	return at
+}
+
+// laterStart returns when a problem began if the cases show that it had not yet begun at the given start, and the zero time otherwise.
+// Reports and threshold alerts know only the day or the window in which a problem began.
+func (s *sample) laterStart(f finding, from time.Time) time.Time {
+	if f.causes == nil || from.IsZero() {
+		return time.Time{}
+	}
+	c := f.causes[0]
+	given := s.index(from.UnixNano())
+	onset := s.candidateOnset(c, given)
+	if onset <= given || onset == len(s.cases) {
+		return time.Time{}
+	}
+	outcome := s.outcomes(c, s.gotWorse(c, given))
+	before := outcome.sum(0, given)
+	_, evidence := classify(outcome.sum(given, onset), before, outcome.sum(onset, len(s.cases)), before)
+	if evidence < minContrastScore || s.upTo(onset).search(from).causes != nil {
+		return time.Time{}
+	}
+	return s.timeOf(onset)
 }
 
 // changePoint returns a rough estimate of where the problem began. It picks the index in the second

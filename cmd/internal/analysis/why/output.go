@@ -18,7 +18,9 @@ import (
 type result struct {
 	Answer
 	question      *Question
+	from          time.Time      // the value of --from; zero if it is not set
 	release       *chats.Release // release near the time of the change; nil if there is none
+	lacksPast     bool           // there are no cases before --from
 	fromRelease   bool           // --from is the time of that release, as in the command that verdict suggests
 	excludedAfter time.Time      // chats that were active after this time have no outcome yet; zero if none is left out
 	excludedChats int            // the number of those chats
@@ -45,6 +47,7 @@ func (r *result) writeText(out io.Writer) error {
 		fmt.Fprintf(out, "Only the chats of the segment \"%s\" were analyzed.\n", printable(r.next.Segment))
 	}
 	r.writeRates(out)
+	r.writeStart(out)
 	if r.SideBySide {
 		fmt.Fprintln(out, "The releases that ran at the same time were compared with each other.")
 	}
@@ -99,6 +102,19 @@ func (r *result) writeRates(out io.Writer) {
 	r.writeOutages(out)
 }
 
+// writeStart says why the figures do not start at --from.
+func (r *result) writeStart(out io.Writer) {
+	switch {
+	case r.lacksPast:
+		fmt.Fprintln(out, "There are no chats before --from to compare with, so the command looked for a later change.")
+	case r.from.IsZero():
+	case r.Since.After(r.from):
+		fmt.Fprintln(out, "The problem began later than --from.")
+	case r.Since.Before(r.from):
+		fmt.Fprintln(out, "The problem began before --from. Alerts and reports show it later, because they count a chat when it times out.")
+	}
+}
+
 func (r *result) writeOutages(out io.Writer) {
 	periods := r.OutagePeriods()
 	if periods == nil {
@@ -133,7 +149,7 @@ func (r *result) segmentSteps() (steps []string) {
 		c := &r.Causes[i]
 		if c.Values == nil && r.examinedOnlySegments() {
 			steps = append(steps, "Only segments were compared. To look for other causes, such as a topic, tool or model, run: "+
-				r.next.Command(r.bot, "why", r.question.KPI))
+				r.next.Command(r.bot, "why", r.question.KPI, input.TimeFlag("from", r.Since)))
 		}
 		if v := c.Values; len(v) == 1 && v[0].Dimension == chats.Segment && c.Before.All > 0 && input.IsSafeToPaste(v[0].Name) {
 			within := r.next
@@ -143,8 +159,12 @@ func (r *result) segmentSteps() (steps []string) {
 		}
 	}
 	if other := r.AlsoWorse; other != nil {
+		args := []string{"why", other.KPI}
+		if !r.from.IsZero() {
+			args = append(args, input.TimeFlag("from", r.from))
+		}
 		steps = append(steps, fmt.Sprintf("The %s also got worse. To look for the cause, run: %s",
-			strings.ToLower(other.KPI), r.next.Command(r.bot, "why", other.KPI)))
+			strings.ToLower(other.KPI), r.next.Command(r.bot, args...)))
 	}
 	return steps
 }
@@ -232,11 +252,8 @@ func describeCause(question *Question, c *Cause, onlySegments bool) []string {
 	heading := "Likely cause: " + c.Values.String()
 	cases := "matching " + question.Cases
 	if c.Values == nil {
-		heading = "The problem is not limited to a particular topic, tool or model."
+		heading = describeRuledOut(c.RuledOut, onlySegments)
 		cases = question.Cases
-		if onlySegments {
-			heading = "The problem is not limited to one segment."
-		}
 	}
 	rate := "  " + question.Describe(c.Percent(), countCases(c.All, cases))
 	if c.Before.All == 0 {
@@ -248,6 +265,26 @@ func describeCause(question *Question, c *Cause, onlySegments bool) []string {
 			cases, c.ExpectedCases, c.All))
 	}
 	return lines
+}
+
+// describeRuledOut returns the heading for a rise in which no attribute stands out.
+func describeRuledOut(ruledOut []chats.Dimension, onlySegments bool) string {
+	var names []string
+	for _, dimension := range ruledOut {
+		if (dimension == chats.Segment) == onlySegments {
+			names = append(names, dimension.String())
+		}
+	}
+	switch {
+	case onlySegments && names == nil:
+		return "No segment stands out, but the data does not rule one out."
+	case onlySegments:
+		return "The problem is not limited to one segment."
+	case names == nil:
+		return "No topic, tool or model stands out, but the data does not rule one out."
+	}
+	list := strings.Replace(strings.Join(names, " or "), "topic or tool or", "topic, tool or", 1)
+	return "The problem is not limited to a particular " + list + "."
 }
 
 // countCases returns a number with the matching form of a plural noun, such as "1 chat" for "chats".

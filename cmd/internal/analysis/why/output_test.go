@@ -23,6 +23,9 @@ import (
 
 var december = commandtest.December
 
+// everyKind lists the dimensions that an answer can rule out.
+var everyKind = []chats.Dimension{chats.Segment, chats.Topic, chats.Tool, chats.Model}
+
 // fullResult returns a result that has every part, each with different numbers.
 func fullResult(t *testing.T) *result {
 	t.Helper()
@@ -47,7 +50,7 @@ func fullResult(t *testing.T) *result {
 			Causes: []Cause{
 				{Values: segment("acme"), Share: share(30, 40), Before: share(5, 100), ExpectedCases: 25, Chats: []string{"b c"}},
 				{Values: segment("new"), Share: share(9, 10)},
-				{Share: share(21, 150), Before: share(28, 700)},
+				{Share: share(21, 150), Before: share(28, 700), RuledOut: everyKind},
 			},
 			Rest: &Group{Status: Affected, Now: share(8, 50), Before: share(3, 50)},
 			Breakdowns: []Breakdown{{Dimension: chats.Channel, Groups: []Group{
@@ -86,17 +89,46 @@ func TestWhyPrintsEveryPartOfAnAnswer(t *testing.T) {
 	golden.File(t, "testdata/output.txt", out.String())
 }
 
-func TestCauseWithoutValuesSaysWhatWasExamined(t *testing.T) {
+func TestCauseWithoutValuesSaysWhatIsRuledOut(t *testing.T) {
 	question, err := Lookup("BotChatsAbandoned")
 	require.NoError(t, err)
-	cause := &Cause{Share: Share{Bad: 3, All: 10}}
-	for onlySegments, heading := range map[bool]string{
-		false: "The problem is not limited to a particular topic, tool or model.",
-		true:  "The problem is not limited to one segment.",
+	for heading, c := range map[string]struct {
+		ruledOut     []chats.Dimension
+		onlySegments bool
+	}{
+		"The problem is not limited to a particular topic, tool or model.":        {everyKind, false},
+		"The problem is not limited to a particular topic or tool.":               {everyKind[:3], false},
+		"The problem is not limited to a particular model.":                       {everyKind[3:], false},
+		"No topic, tool or model stands out, but the data does not rule one out.": {everyKind[:1], false},
+		"The problem is not limited to one segment.":                              {everyKind, true},
+		"No segment stands out, but the data does not rule one out.":              {everyKind[1:], true},
 	} {
+		cause := &Cause{Share: Share{Bad: 3, All: 10}, RuledOut: c.ruledOut}
 		want := []string{heading, "  30% of 10 chats were abandoned. There were no chats before."}
-		require.Equal(t, want, describeCause(question, cause, onlySegments))
+		require.Equal(t, want, describeCause(question, cause, c.onlySegments))
 	}
+}
+
+func TestWhySaysIfItsFiguresDoNotStartAtFrom(t *testing.T) {
+	r := fullResult(t)
+	for from, want := range map[time.Time]string{
+		{}:                      "",
+		r.Since:                 "",
+		r.Since.Add(-time.Hour): "The problem began later than --from.\n",
+		r.Since.Add(time.Hour):  "The problem began before --from. Alerts and reports show it later, because they count a chat when it times out.\n",
+	} {
+		var out strings.Builder
+		r.from = from
+		r.writeStart(&out)
+		require.Equal(t, want, out.String())
+	}
+}
+
+func TestCommandForTheOtherRateKeepsThePeriod(t *testing.T) {
+	r := fullResult(t)
+	r.from = december(3, 7, 0)
+	require.Contains(t, r.segmentSteps(), "The chat handover rate also got worse. To look for the cause, run: "+
+		"bot-exporter why 'Chat handover rate' --from=2025-12-03T07:00:00Z --bot=bank")
 }
 
 func TestWhyAdviceFitsTheQuestionAndTheSegment(t *testing.T) {
