@@ -47,7 +47,8 @@ type Alert struct {
 	shortest  Duration  // the shortest window of a rule that has several
 	pending   *Duration // replaces the setting "for"
 
-	suggestsWhy bool // the description ends with a "bot-exporter why" command
+	suggestsWhy bool   // the description ends with a "bot-exporter why" command
+	whyStart    string // template command for the query of that command's --from; see incidentAlert.whyStart
 }
 
 // PanelKey identifies the rules that one panel shows. An alert can have rules in several modules.

@@ -83,6 +83,7 @@ func (i incidentAlert) rule(sel selection, a Alert) Alert {
 		i.prefix += `{{ if index $labels "worsened" }}much worse now: {{ end }}`
 	}
 	a.Summary = i.prefix + i.problem + "."
+	a.whyStart = i.whyStart(sel.builder)
 	a.facts = i.facts(sel.builder)
 	a.linkStart = i.linkStart(sel.builder, a.Range())
 	return a
