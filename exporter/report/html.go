@@ -1,9 +1,11 @@
 package report
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"embed"
 	"encoding/base64"
+	"fmt"
 	"html/template"
 	"io"
 	"strings"
@@ -55,6 +57,28 @@ func (r *Report) Page(w io.Writer, c Controls) error {
 	view := c.view(r.Period.requested)
 	view.Downloads = []link{{Text: "CSV", URL: c.url("csv")}, {Text: "JSON", URL: c.url("json")}}
 	return document.Execute(w, r.page(view))
+}
+
+// statusLink is the link to the status page, exactly as page/page.html has it.
+const statusLink = `<a href="./">Status page</a>`
+
+// WithOpenIncidents returns a copy of the output of Page that links to the open incidents of a bot, or of all bots if bot is empty.
+// It is a separate step, so that a cached page has the current number.
+func WithOpenIncidents(page []byte, bot string, count int) []byte {
+	text := fmt.Sprintf("%d open incidents", count)
+	class := "open"
+	switch count {
+	case 0:
+		text = "No open incidents"
+		class = "muted"
+	case 1:
+		text = "1 open incident"
+	}
+	if bot != "" {
+		text += " for this bot"
+	}
+	link := fmt.Sprintf(`<a class="%s" href="./#incidents">%s</a> `, class, text)
+	return bytes.Replace(page, []byte(statusLink), []byte(link+statusLink), 1)
 }
 
 // MessagePage writes a page that has the controls and a message instead of a report.
