@@ -13,10 +13,12 @@ import (
 
 // location is the part of a bot that accounts for most of a change, such as a tool or a channel. It need not be the cause.
 type location struct {
-	Row                // the part's own values; Item is its name
-	split      *split  // the kind of part
-	labels     string  // the part's label values, encoded by joinLabels
-	deviations float64 // by which the part changed more than the other parts
+	Row                    // the part's own values; Item is its name
+	split      *split      // the kind of part
+	splitIndex int         // see partReader
+	labels     string      // the part's label values, encoded by joinLabels
+	deviations float64     // by which the part changed more than the other parts
+	inEpisode  observation // the part during the change's episode; set only if that has other steps than the change
 }
 
 // describe returns a phrase such as "tool orders".
@@ -93,8 +95,26 @@ func (r *Report) locateChanges(splits []split, read partReader) error {
 			}
 			found := c.locate(&splits[n], now, before)
 			if found != nil && (c.location == nil || found.deviations > c.location.deviations) {
+				found.splitIndex = n
 				c.location = found
 			}
+		}
+	}
+	return r.readLocationsInEpisodes(read)
+}
+
+// readLocationsInEpisodes sets location.inEpisode, because the source is no longer available when the page is built.
+func (r *Report) readLocationsInEpisodes(read partReader) error {
+	for _, e := range r.timeline.episodes(r.findings.worse.changes) {
+		for _, c := range e.changes {
+			if c.location == nil || c.steps == e.steps {
+				continue
+			}
+			parts, err := read(c.location.splitIndex, c.bot(), r.timeline.spanOf(e.steps))
+			if err != nil {
+				return err
+			}
+			c.location.inEpisode = parts[c.location.labels]
 		}
 	}
 	return nil

@@ -10,7 +10,7 @@ import (
 )
 
 // WhyCommand returns a shell command that looks for the cause of a change in a KPI, for the given bot, channel and time range.
-// The start of the range can be zero. It returns "" if there is no such command.
+// It returns "" if there is no such command.
 type WhyCommand func(kpi string, of Pair, span timetext.TimeRange) string
 
 // changeList lists the significant changes that have the same verdict.
@@ -23,7 +23,7 @@ type changeList struct {
 // changeEntry is a line of an incidentView.
 type changeEntry struct {
 	Name, When      string
-	HasOwnTime      bool // the time differs clearly from the incident's, so the line shows it
+	HasOwnTime      bool // the values are about another time than the heading, so the line shows that time
 	Value, Previous string
 	Change          changeView
 	URL             string // where the page has more about the change; may be empty
@@ -134,7 +134,7 @@ func (b *pageBuilder) whyCommand(c *change) string {
 	if b.Why == nil {
 		return ""
 	}
-	return b.Why(c.KPI, Pair{c.bot(), b.filter.Channel}, c.span)
+	return b.Why(c.KPI, Pair{c.bot(), b.filter.Channel}, b.timeline.spanOf(c.steps))
 }
 
 // urlOfChart returns the address of the bot's chart of a KPI that got worse, or "" if there is nothing to draw.

@@ -116,7 +116,7 @@ func TestWorseKPIHasACommandForItsBotAndTime(t *testing.T) {
 		commands = append(commands, html.UnescapeString(match[1]))
 	}
 	require.ElementsMatch(t, []string{
-		"{" + failingBot + " web} 0001-01-01 2026-03-16", "{" + otherFailingBot + " web} 2026-03-11 2026-03-12", "{outage web} 2026-03-12 2026-03-13",
+		"{" + failingBot + " web} 2026-03-09 2026-03-16", "{" + otherFailingBot + " web} 2026-03-11 2026-03-12", "{outage web} 2026-03-12 2026-03-13",
 	}, commands)
 }
 

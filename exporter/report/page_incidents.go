@@ -74,6 +74,41 @@ func (c *change) coincidesWith(other *change) bool {
 	}
 }
 
+// during returns a change with the values of the steps of its episode. It returns c itself if those values would not show the change,
+// as happens if escalated chats close hours after an incident.
+func (t *timeline) during(c *change, steps stepRange) *change {
+	if steps == c.steps || isDistortedIn(t.step, c.KPI) {
+		return c
+	}
+	s := c.series
+	moved := *c
+	moved.steps = steps
+	moved.Value = s.shown(sumOf(s.spans[steps.first:steps.end]))
+	if s.isTraffic() {
+		search := incidentSearch{kpiSeries: s, timeline: t}
+		moved.Previous = 0
+		for i := steps.first; i < steps.end; i++ {
+			moved.Previous += search.counterpart(i).sum
+		}
+	}
+	if hasSameDirection := moved.difference().amount*c.difference().amount > 0; !hasSameDirection {
+		return c
+	}
+	if c.location == nil {
+		return &moved
+	}
+	part := *c.location
+	part.Value = s.shown(part.inEpisode)
+	if s.isTraffic() { // The part is expected to keep its share of the traffic.
+		part.Previous = math.Round(part.Previous * moved.Previous / c.Previous)
+	}
+	if !isKnown(part.Value) {
+		return c
+	}
+	moved.location = &part
+	return &moved
+}
+
 // incidentView is an episode in a changeList.
 type incidentView struct {
 	Bot, When string
@@ -91,10 +126,11 @@ func (b *pageBuilder) incidentView(e episode, verdict string) incidentView {
 			v.URL = ""
 		}
 	}
-	for _, c := range e.changes {
+	for _, found := range e.changes {
+		c := b.timeline.during(found, e.steps)
 		entry := b.changeEntry(c, verdict)
 		entry.When = b.describe(c.steps)
-		entry.HasOwnTime = c.steps.length() < e.steps.length()-1 || c.steps.first < e.steps.first || c.steps.end > e.steps.end
+		entry.HasOwnTime = c.steps != e.steps
 		v.Entries = append(v.Entries, entry)
 	}
 	return v

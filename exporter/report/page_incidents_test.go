@@ -3,6 +3,7 @@ package report
 import (
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -11,13 +12,18 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // changeOnDays returns an incident from the first to the last of some days in the week from 14 December.
 func changeOnDays(bot, kpi string, first, last int) change {
 	week := newTimeline(weekReport(nil).Period, Day)
 	steps := stepRange{first - 14, last - 13}
-	return change{Row: Row{KPI: kpi, Group: []string{bot}}, steps: steps, when: week.describe(steps)}
+	c := changeOfWeek(bot, kpi)
+	c.steps = steps
+	c.when = week.describe(steps)
+	return c
 }
 
 // changeOfWeek returns a rise of a rate in the whole week, which is much larger on the given days.
@@ -31,7 +37,8 @@ func changeOfWeek(bot, kpi string, worstDays ...int) change {
 		s.spans = append(s.spans, o)
 	}
 	s.now = sumOf(s.spans)
-	return change{Row: Row{KPI: kpi, Group: []string{bot}}, steps: stepRange{0, 7}, series: s}
+	row := Row{KPI: kpi, Group: []string{bot}, Unit: collectors.UnitRatio, Value: s.now.value(), Previous: 0.1}
+	return change{Row: row, steps: stepRange{0, 7}, series: s}
 }
 
 // incidentsOfWeek returns the incidents on the page of the week from 14 December.
@@ -51,9 +58,9 @@ func TestChangesOfOneIncidentShareAHeading(t *testing.T) {
 		"the heading has the whole span": {
 			[]change{changeOnDays("shop", "A", 18, 20), changeOnDays("shop", "B", 17, 19)},
 			[]string{"shop from 17 to 20 December: A, B"}},
-		"a much shorter effect keeps its date": {
+		"a much shorter effect takes the dates of the heading": {
 			[]change{changeOnDays("shop", "A", 17, 20), changeOnDays("shop", "B", 17, 17)},
-			[]string{"shop from 17 to 20 December: A, B on Thursday, 17 December"}},
+			[]string{"shop from 17 to 20 December: A, B"}},
 		"consecutive days stay separate": {
 			[]change{changeOnDays("shop", "A", 15, 15), changeOnDays("shop", "B", 16, 16), changeOnDays("shop", "C", 15, 15)},
 			[]string{"shop on Tuesday, 15 December: A, C", "shop on Wednesday, 16 December: B"}},
@@ -68,7 +75,7 @@ func TestChangesOfOneIncidentShareAHeading(t *testing.T) {
 			[]string{"shop in the whole period: A, C", "shop from 14 to 17 December: B"}},
 		"a change of the whole period joins the incident in which it was worst": {
 			[]change{changeOfWeek("shop", "A", 15, 16), changeOnDays("shop", "B", 19, 19), changeOnDays("shop", "C", 15, 16)},
-			[]string{"shop from 15 to 16 December: A in the whole period, C", "shop on Saturday, 19 December: B"}},
+			[]string{"shop from 15 to 16 December: A, C", "shop on Saturday, 19 December: B"}},
 		"an incident fills almost all of the period": {
 			[]change{changeOfWeek("shop", "A"), changeOnDays("shop", "B", 15, 20)},
 			[]string{"shop in the whole period: A, B"}},
@@ -88,6 +95,64 @@ func TestChangesOfOneIncidentShareAHeading(t *testing.T) {
 			assert.Equal(t, c.want, got)
 		})
 	}
+}
+
+func TestRowsOfAnIncidentCoverTheDatesOfItsHeading(t *testing.T) {
+	var l chatLog
+	for day := range 15 {
+		for i := range 200 {
+			llm := event.Event{Kind: event.LLMCalled, Provider: "p", Model: "m"}
+			if i < 20 || i < 180 && day >= 9 && day <= 12 {
+				llm.Error = "timeout"
+			}
+			tool := event.Event{Kind: event.ToolCalled, Tool: []string{"orders", "search"}[i%2]}
+			if i < 20 || tool.Tool == "orders" && day >= 10 && day <= 12 {
+				tool.Error = "timeout"
+			}
+			l.exchange(time.Date(2026, 3, 2+day, 0, i, 0, 0, time.UTC), "shop", strconv.Itoa(i), llm, tool)
+		}
+	}
+	reportOn := func(from, to string) *Report {
+		return l.report(t, func(_ *Events, o *Options) { *o = Options{Period: parsePeriod(t, from, to)}.Charted() })
+	}
+	week := reportOn("2026-03-09", "2026-03-15")
+	week.Why = func(_ string, _ Pair, span timetext.TimeRange) string {
+		return span.From.Format("Jan 2") + span.To.Format(" until Jan 2")
+	}
+	incidents := week.page(nil).Overview.Changes[0].Incidents
+	require.Len(t, incidents, 1)
+	require.Equal(t, "from 11 to 14 March", incidents[0].When)
+	require.Len(t, incidents[0].Entries, 2)
+
+	linked := reportOn("2026-03-11", "2026-03-14")
+	for _, entry := range incidents[0].Entries {
+		assert.Equal(t, FormatValue(collectors.UnitRatio, findRow(t, linked.Rows, entry.Name).Value), entry.Value, entry.Name)
+		assert.Equal(t, "Mar 11 until Mar 15", entry.Command, entry.Name)
+	}
+	tool := incidents[0].Entries[1].Location
+	assert.Equal(t, "tool orders: 77.5%", tool.Name+": "+tool.Value)
+	assert.Contains(t, render(t, week.Table), "Tool error rate from 12 to 14 March", "the text report has no headings")
+}
+
+func TestLostTrafficIsComparedWithTheUsualTrafficOfTheHeading(t *testing.T) {
+	week := newTimeline(weekReport(nil).Period, Day)
+	s := &kpiSeries{kpi: &collectors.Chats, spans: slices.Repeat([]observation{{sum: 100, cases: 1, days: 1}}, len(week.spans))}
+	s.spans[1].sum = 10
+	lost := change{Row: Row{Unit: collectors.UnitCount, Value: 10, Previous: 100}, series: s, steps: stepRange{1, 2}}
+	lost.location = &location{Row: Row{Value: 0, Previous: 80}, inEpisode: observation{sum: 80}}
+
+	shown := week.during(&lost, stepRange{1, 3})
+	assert.Equal(t, []float64{110, 200}, []float64{shown.Value, shown.Previous})
+	assert.Equal(t, []float64{80, 160}, []float64{shown.location.Value, shown.location.Previous})
+}
+
+func TestRowKeepsItsOwnDateIfTheHeadingWouldHideTheChange(t *testing.T) {
+	brief := changeOnDays("shop", "B", 17, 17)
+	brief.Value = 0.4
+	brief.Previous = 0.2 // The days of the heading have 15%.
+	entry := incidentsOfWeek(Controls{}, nil, changeOnDays("shop", "A", 17, 20), brief)[0].Entries[1]
+	assert.True(t, entry.HasOwnTime)
+	assert.Equal(t, "40.0% on Thursday, 17 December", entry.Value+" "+entry.When)
 }
 
 func TestIncidentNamesTheReleasesAtItsStart(t *testing.T) {

@@ -7,15 +7,13 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // change is a statistically significant change of a KPI, for one bot or for all bots together.
 type change struct {
-	Row                             // Previous is the usual value; for an incident, both values are about its span
-	span         timetext.TimeRange // has no start if the change may have begun before the period
-	when         string             // a phrase for an incident, such as "on Monday, 7 December"; empty for the whole period
-	significance float64            // in standard deviations; positive for an improvement
+	Row                  // Previous is the usual value; for an incident, both values are about its steps
+	when         string  // a phrase for an incident, such as "on Monday, 7 December"; empty for the whole period
+	significance float64 // in standard deviations; positive for an improvement
 	series       *kpiSeries
 	steps        stepRange // of an incident, or else all steps
 	now, before  observation
@@ -156,7 +154,6 @@ func (r *Report) changeOf(s *kpiSeries, verdict string, tests int) *change {
 	}
 	c := &change{Row: s.row, series: s, now: s.now, before: s.usual, significance: s.improvement(s.now, s.usual)}
 	c.Previous = s.shown(s.usual)
-	c.span.To = r.Period.To
 	c.steps = stepRange{0, t.steps}
 	if !isIncident {
 		return c
@@ -168,11 +165,6 @@ func (r *Report) changeOf(s *kpiSeries, verdict string, tests int) *change {
 	c.Previous = s.shown(worst.before)
 	c.significance = -worst.deviations
 	c.when = t.describe(worst.stepRange)
-	c.span.To = t.spanOf(worst.stepRange).To
-	mayHaveBegunEarlier := worst.first == 0 && worst.end > 1
-	if !mayHaveBegunEarlier {
-		c.span.From = t.spanOf(worst.stepRange).From
-	}
 	return c
 }
 

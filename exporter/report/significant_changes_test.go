@@ -30,7 +30,7 @@ func containmentByDay(t *testing.T, previous float64, rates, chats []float64) *R
 func TestChangeIsDatedToTheDayThatExplainsIt(t *testing.T) {
 	even := []float64{1000, 1000, 1000}
 	busyTuesday := []float64{1000, 4000, 1000}
-	lasting := timetext.TimeRange{To: inDecember(10)}
+	lasting := decemberRange(7, 10)
 	for name, c := range map[string]struct {
 		previous     float64
 		rates, chats []float64
@@ -48,7 +48,7 @@ func TestChangeIsDatedToTheDayThatExplainsIt(t *testing.T) {
 		"no bad day":           {0.5, []float64{0.43, 0.43, 0.43}, even, "0.500 to 0.430", lasting},
 		"several days":         {0.5, []float64{0.5, 0.35, 0.15}, even, "0.500 to 0.250 from 8 to 9 December", decemberRange(8, 10)},
 		"several days from the start": {0.5, []float64{0.3, 0.35, 0.85}, even,
-			"0.500 to 0.325 from 7 to 8 December", timetext.TimeRange{To: inDecember(9)}},
+			"0.500 to 0.325 from 7 to 8 December", decemberRange(7, 9)},
 		"a day without chats in between": {0.5, []float64{0.5, 0.2, nan, 0.2, nan}, []float64{1000, 1000, 0, 1000, 0},
 			"0.500 to 0.200 from 8 to 10 December", decemberRange(8, 11)},
 		"two incidents": {0.5, []float64{0.2, 0.5, 0.2}, even, "0.500 to 0.300", lasting},
@@ -64,14 +64,15 @@ func TestChangeIsDatedToTheDayThatExplainsIt(t *testing.T) {
 		"earlier days too small": {previous: nan, rates: []float64{0.7, 0.5}, chats: []float64{40, 5000}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			worse := containmentByDay(t, c.previous, c.rates, c.chats).summary().worse.changes
+			r := containmentByDay(t, c.previous, c.rates, c.chats)
+			worse := r.summary().worse.changes
 			if c.want == "" {
 				require.Empty(t, worse)
 				return
 			}
 			require.Len(t, worse, 1)
 			assert.Equal(t, c.want, strings.TrimSpace(fmt.Sprintf("%.3f to %.3f %s", worse[0].Previous, worse[0].Value, worse[0].when)))
-			assert.Equal(t, c.span.String(), worse[0].span.String())
+			assert.Equal(t, c.span.String(), r.timeline.spanOf(worse[0].steps).String())
 		})
 	}
 }

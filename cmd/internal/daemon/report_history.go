@@ -40,11 +40,7 @@ func (h *historyReports) onlyForStoredEvents(why report.WhyCommand) report.WhyCo
 			extent, _ = h.stream.extent(ctx) // if the stream is unavailable, the command can still work later
 			checked = time.Now()
 		}
-		needed := span.From
-		if needed.IsZero() {
-			needed = span.To.AddDate(0, 0, -1)
-		}
-		if extent.First > 1 && extent.From.After(needed) {
+		if extent.First > 1 && extent.From.After(span.From) {
 			return ""
 		}
 		return why(kpi, of, span)

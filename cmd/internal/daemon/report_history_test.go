@@ -72,8 +72,6 @@ func TestReportsUseTheSettingsAndSuggestWhyOnlyForStoredEvents(t *testing.T) {
 	c, _ = d.reportConfig(eng, store)
 	assert.NotEmpty(t, why(noonDaysAgo(3), today))
 	assert.Empty(t, why(noonDaysAgo(3).Add(-time.Second), today))
-	assert.NotEmpty(t, why(time.Time{}, noonDaysAgo(2)), "without a start, one day of events is enough")
-	assert.Empty(t, why(time.Time{}, noonDaysAgo(2).Add(-time.Second)))
 }
 
 func TestOddPeriodsAreReplayedWhileTheStreamHasTheirEvents(t *testing.T) {

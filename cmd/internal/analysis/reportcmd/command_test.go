@@ -54,7 +54,7 @@ func TestHTMLReportSuggestsWhyUnlessItReadsAPipe(t *testing.T) {
 	suggestion := regexp.MustCompile(`bot-exporter why [^<"]*`)
 	page := commandtest.RunLine(t, Command, command+"release.ndjson")
 	require.Positive(t, strings.Count(page, "<svg"), "charts")
-	require.Equal(t, "bot-exporter why 'Fallback rate' --bot=shop --channel=web --to=2025-12-03T11:58:02Z --events=DIR/release.ndjson",
+	require.Equal(t, "bot-exporter why 'Fallback rate' --bot=shop --channel=web --from=2025-12-03T00:00:00Z --to=2025-12-03T11:58:02Z --events=DIR/release.ndjson",
 		html.UnescapeString(suggestion.FindString(page)))
 	require.Empty(t, suggestion.FindString(commandtest.RunLine(t, Command, command+"- < release.ndjson")))
 }

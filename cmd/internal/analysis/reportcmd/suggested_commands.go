@@ -38,10 +38,7 @@ func scopedCommand(flags []string, of report.Pair, span timetext.TimeRange, args
 	if of.Channel != "" {
 		scope = append(scope, "--channel="+cli.ShellQuote(of.Channel))
 	}
-	if !span.From.IsZero() {
-		scope = append(scope, input.TimeFlag("from", span.From))
-	}
-	scope = append(scope, input.TimeFlag("to", span.To))
+	scope = append(scope, input.TimeFlag("from", span.From), input.TimeFlag("to", span.To))
 	next := input.FollowUp{Program: "bot-exporter", Flags: slices.Concat(scope, flags)}
 	return next.Command(of.Bot, args...)
 }
