@@ -39,6 +39,11 @@ type incidentRow struct {
 	Explained                     float64   // above 0 if another incident explains this incident
 }
 
+// ReportStart returns the start of the incident's period in the report, whose history has steps of a quarter of an hour.
+func (r incidentRow) ReportStart() string {
+	return r.Since.Truncate(15 * time.Minute).Format(time.RFC3339)
+}
+
 // gaugeLabels holds the label values of a series of a gauge such as [collectors.IncidentStart].
 type gaugeLabels struct{ Bot, Channel, KPI, Tool, Segment, Outcome, Evaluator, Direction string }
 
