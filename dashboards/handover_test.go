@@ -85,3 +85,8 @@ func TestOpeningHoursOfAHelpDeskAreNoPeak(t *testing.T) {
 	require.NotEmpty(t, peaks)
 	assert.LessOrEqual(t, len(peaks), 2, "only two windows include the outage")
 }
+
+func TestBadDayLiesAboveTheUsualHandoverRate(t *testing.T) {
+	chart := findPanel(t, allDashboards(t), "bot-handover", "Chat handover rate over time")
+	assertBadDay(t, chart, "handover", 10, 4, 0.14)
+}

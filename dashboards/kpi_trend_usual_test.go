@@ -23,13 +23,21 @@ func loadBaseline(t *testing.T, h *promtest.History, labels string, expected, to
 	}
 }
 
+// assertBadDay checks the line for an ordinary bad day, given the baseline's sums for 100 observations.
+func assertBadDay(t *testing.T, chart *Panel, kpi string, expected, tolerance int, want float64) {
+	t.Helper()
+	var h promtest.History
+	loadBaseline(t, &h, fmt.Sprintf("kpi=%q", kpi), expected, tolerance)
+	lines := chartLines(t, chart, h, time.Hour, usualHistoryEnd, ".*")
+	assert.InDeltaSlice(t, slices.Repeat([]float64{want}, 13), lines[badDayLine], 1e-9)
+}
+
 func TestBadDayLiesOnTheWorseSideOfTheUsualValue(t *testing.T) {
 	for _, c := range []struct {
 		uid, title, kpi     string
 		expected, tolerance int
 		want                float64
 	}{
-		{"bot-handover", "Chat handover rate over time", "handover", 10, 4, 0.14},
 		{"bot-chats", "Fallback rate over time", "fallback", 5, 3, 0.08},
 		{"bot-chats", abandonmentChart, "abandonment", 5, 4, 0.09},
 		{"bot-llm", llmErrorChart, "llm_errors", 1, 3, 0.04},
@@ -37,10 +45,7 @@ func TestBadDayLiesOnTheWorseSideOfTheUsualValue(t *testing.T) {
 		{"bot-satisfaction", "CSAT score over time", "csat", 420, 30, 3.9},
 	} {
 		t.Run(c.kpi, func(t *testing.T) {
-			var h promtest.History
-			loadBaseline(t, &h, fmt.Sprintf("kpi=%q", c.kpi), c.expected, c.tolerance)
-			lines := chartLines(t, findPanel(t, allDashboards(t), c.uid, c.title), h, time.Hour, usualHistoryEnd, ".*")
-			assert.InDeltaSlice(t, slices.Repeat([]float64{c.want}, 13), lines[badDayLine], 1e-9)
+			assertBadDay(t, findPanel(t, allDashboards(t), c.uid, c.title), c.kpi, c.expected, c.tolerance, c.want)
 		})
 	}
 }
