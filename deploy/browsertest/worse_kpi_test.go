@@ -43,7 +43,7 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 	assert.Equal(t, "shop", b.field("bot"))
 	lastDay, err := time.Parse(time.DateOnly, b.field("to"))
 	require.NoError(t, err)
-	assert.Equal(t, time.Sunday, lastDay.Weekday(), "the day of the rollback")
+	assert.Equal(t, time.Thursday, lastDay.Weekday(), "the day of the rollback")
 	assert.Less(t, b.field("from"), b.field("to"))
 
 	b.load(chromedp.Navigate(demo.URL() + "/report"))
