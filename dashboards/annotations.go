@@ -56,7 +56,7 @@ func (b *board) addAnnotations() {
 		starts := b.markedIncidents().EachOver("max_over_time", promql.Interval)
 		subject := []metric.Label{collectors.BaselineKPI, metric.Bot, metric.Channel, collectors.Tool, collectors.Segment, collectors.Evaluator}
 		millis := promql.Number(1000).Mul(starts.Where(">", 0).Max(subject...))
-		began := add("Incident starts (yellow)", millis, third, "Incident began: {{kpi}}", legendOf(subject[1:]...), "bot,channel")
+		began := add("Incidents (yellow)", millis, third, "Incident began: {{kpi}}", legendOf(subject[1:]...), "bot,channel")
 		began.UseValueForTime = new(true)
 	}
 }

@@ -248,7 +248,7 @@ func (page linkedPage) lines(t *testing.T, chart *dashboards.Panel) map[string][
 func (page linkedPage) assertStartIsMarked(t *testing.T) {
 	t.Helper()
 	annotations := page.board.Classic.Annotations.List
-	i := slices.IndexFunc(annotations, func(a dashboard.AnnotationQuery) bool { return strings.HasPrefix(a.Name, "Incident starts") })
+	i := slices.IndexFunc(annotations, func(a dashboard.AnnotationQuery) bool { return strings.HasPrefix(a.Name, "Incidents") })
 	require.GreaterOrEqual(t, i, 0)
 	view := dashboards.View{Range: page.now.Sub(page.from), Step: 5 * time.Minute, End: page.now}
 	first, last := view.Points()
