@@ -24,7 +24,7 @@ func (f *serveFlags) adaptToMapping(d *daemon) error {
 	switch subjects := d.source.Subjects; {
 	case d.source.Create == nil:
 	case len(subjects) == 0 && *f.embedded:
-		return errors.New("--nats.embedded with --mapping.file requires --nats.subjects, which names the subjects that your bots publish to")
+		return errors.New("--nats.embedded with --mapping.file requires --nats.subjects, which lists the subjects that your bots publish to")
 	case len(subjects) == 0:
 		d.log.Warn("--nats.create-stream is ignored, because with --mapping.file it requires --nats.subjects")
 		d.source.Create = nil
