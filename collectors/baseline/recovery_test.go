@@ -93,11 +93,11 @@ func shareOfBots(t *testing.T, simulate func(seed uint64) []span, holds func([]s
 
 func TestSmallChannelRecoversWithTheOtherChannelsUnlessItStillFails(t *testing.T) {
 	testutil.Slow(t)
-	for name, c := range map[string]struct{ perDay, usual, bad float64 }{
-		"a tool with 12 calls a day":   {12, 0.04, 0.9},
-		"a tool with 4 calls a day":    {4, 0.04, 0.9},
-		"handovers in 30 chats a day":  {30, 0.11, 0.45},
-		"handovers in 100 chats a day": {100, 0.11, 0.3},
+	for name, c := range map[string]struct{ perDay, usual, bad, withinADay float64 }{
+		"a tool with 12 calls a day":   {12, 0.04, 0.9, 0.95},
+		"a tool with 4 calls a day":    {4, 0.04, 0.9, 0.8}, // one day in six has too few successes
+		"handovers in 30 chats a day":  {30, 0.11, 0.45, 0.9},
+		"handovers in 100 chats a day": {100, 0.11, 0.3, 0.9},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -108,8 +108,8 @@ func TestSmallChannelRecoversWithTheOtherChannelsUnlessItStillFails(t *testing.T
 			}
 			assert.GreaterOrEqual(t, shareOfBots(t, until(fix), func(s []span) bool {
 				return s[1].closed != 0 && s[1].closed <= s[0].closed+minutesPerDay
-			}), 0.9, "ended within a day of the large channel")
-			assert.LessOrEqual(t, shareOfBots(t, until(unfixed), func(s []span) bool { return s[1].closed != 0 }), 0.03, "ended without a fix")
+			}), c.withinADay, "ended within a day of the large channel")
+			assert.Zero(t, shareOfBots(t, until(unfixed), func(s []span) bool { return s[1].closed != 0 }), "ended without a fix")
 		})
 	}
 }

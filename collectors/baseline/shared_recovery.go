@@ -31,7 +31,8 @@ func (s *Subject) followsRecovery(test int, other *incident, minute int64) bool 
 		// The starts of one problem in two channels can differ by this many minutes, because a small channel's start is a rough estimate.
 		maxStartError = 2 * minutesPerDay
 		// The log-likelihood ratio that the subject needs falls from the first limit to the second within the given minutes.
-		firstLimit, lastLimit, patience = 5, 0.3, 20 * minutesPerHour
+		// The first limit is high because every early test is another chance to end an unfixed problem.
+		firstLimit, lastLimit, patience = 8, 1.3, 23.5 * minutesPerHour
 		// The size of a small channel's incident tends to be overestimated, so a recovery must rule out this share of it.
 		certainShare = 0.75
 		maxWait      = 3 * minutesPerDay
