@@ -41,6 +41,9 @@ var (
 	rulesEvaluated = &metric.Def{Name: promql.Job.Name + ":" + self.Ready.Name + ":min", Type: metric.TypeGauge}
 )
 
+// learnedRule is the value of alertBaseline for the rules that compare with usual values.
+const learnedRule = "learned"
+
 // infoSortedLast replaces the severity "info" in queries, because Grafana sorts a table by its unmapped texts.
 const infoSortedLast = "warning_or_less"
 
@@ -86,15 +89,15 @@ var (
 )
 
 // rangeMappings maps the values of alertRule to the length of a link's time range, followed by its trailing window.
+// A threshold rule has its own view until the alert is too old for that view's range.
 func (b *board) rangeMappings() (list []dashboard.ValueMapping) {
-	for i, view := range rules.IncidentViews() {
-		list = append(list, regexMapping(".+ learned [a-z]* "+strconv.Itoa(i), view.String()))
-	}
 	views := map[string]rules.View{}
 	for _, a := range b.alertRules {
-		rule := a.Name + " " + a.Labels[alertBaseline.Name] + " " + a.Window
-		if view := a.View(); view != (rules.View{Range: rules.IncidentRange}) && view.Range > views[rule].Range {
-			views[rule] = view
+		kind := a.Labels[alertBaseline.Name]
+		rule := a.Name + " " + kind + " " + a.Window
+		isDefault := a.View() == rules.View{Range: rules.IncidentRange}
+		if kind != learnedRule && !isDefault && a.View().Range > views[rule].Range {
+			views[rule] = a.View()
 		}
 	}
 	rulesByView := map[string][]string{}
@@ -103,23 +106,47 @@ func (b *board) rangeMappings() (list []dashboard.ValueMapping) {
 		rulesByView[view] = append(rulesByView[view], rule)
 	}
 	for _, view := range slices.Sorted(maps.Keys(rulesByView)) {
-		list = append(list, regexMapping("("+strings.Join(rulesByView[view], "|")+") .*", view))
+		names := rulesByView[view]
+		pattern := anyOf(names) + " " + anyOf(incidentViewsUpTo(views[names[0]].Range))
+		list = append(list, regexMapping(pattern, view))
+	}
+	for i, view := range rules.IncidentViews() {
+		rule := ".+"
+		if view.Range == rules.IncidentRange {
+			rule = ".+ " + learnedRule + " [a-z]*"
+		}
+		list = append(list, regexMapping(rule+" "+strconv.Itoa(i), view.String()))
 	}
 	return append(list, anyTextAs(rules.IncidentRange.String()))
 }
 
-// withIncidentView adds the label incidentView to the alerts whose subject has an open incident. If it has several, the
-// latest decides, so that no link flattens an incident.
+// anyOf returns a regular expression that matches any of the patterns.
+func anyOf(patterns []string) string { return "(" + strings.Join(patterns, "|") + ")" }
+
+// incidentViewsUpTo returns the values of incidentView whose time range has at most the given length.
+func incidentViewsUpTo(length rules.Duration) (indexes []string) {
+	for i, view := range rules.IncidentViews() {
+		if view.Range <= length {
+			indexes = append(indexes, strconv.Itoa(i))
+		}
+	}
+	return indexes
+}
+
+// withIncidentView adds the label incidentView for the age of each alert. A learned alert is as old as its subject's
+// open incident. If there are several, the latest decides, so that no link flattens an incident.
 func (b *board) withIncidentView(e promql.Expr) promql.Expr {
 	subject := []metric.Label{metric.Bot, metric.Channel, alertSegment, alertTool}
-	start := b.of(collectors.IncidentStart).Each().Where(">", 0).Max(subject...)
+	alert := append([]metric.Label{alertName, alertBaseline}, subject...)
+	incidentStart := b.of(collectors.IncidentStart).Each().Where(">", 0).Max(subject...)
+	isLearned := promql.Scope{}.Of(alerts).Is(alertBaseline, learnedRule).Each().Max(alert...)
+	activeSince := promql.Scope{}.Of(alertsActiveSince).Each().Min(alert...)
+	start := isLearned.MulCopying(nil, incidentStart, subject...).Or(activeSince)
 
 	views := rules.IncidentViews()
 	age := promql.Time().Sub(start).Div(promql.Number(time.Duration(views[0].Window).Seconds()))
 	index := age.Func("clamp_min", 1).Func("log2").Func("floor").Func("clamp_max", float64(len(views)-1))
-	withoutView := promql.Scope{}.Of(alerts).Each().Aggregate("group", subject...)
-	ones := index.CountValues(incidentView, subject...).OrIgnoring(incidentView, withoutView)
-	return e.MulCopying([]metric.Label{incidentView}, ones, subject...)
+	return e.MulCopying([]metric.Label{incidentView}, index.CountValues(incidentView, alert...), alert...)
 }
 
 // anyTextAs displays the same text in place of every value.

@@ -52,7 +52,7 @@ func TestAlertListHasOneRowForEachSegment(t *testing.T) {
 		h.Load(t, time.Minute, fmt.Sprintf("ALERTS{alertstate=%q,%s} 1", a.state, labels))
 		h.Load(t, time.Minute, fmt.Sprintf("ALERTS_FOR_STATE{%s} %d", labels, a.since))
 	}
-	require.ElementsMatch(t, []string{"acme: BotSegmentUnhealthy  8h  since 100", "globex: BotSegmentUnhealthy  30m  since 200"}, alertRows(t, h, "segment"))
+	require.ElementsMatch(t, []string{"acme: BotSegmentUnhealthy  8h 0 since 100", "globex: BotSegmentUnhealthy  30m 0 since 200"}, alertRows(t, h, "segment"))
 }
 
 func alertRows(t *testing.T, h promtest.History, label string) (rows []string) {

@@ -93,7 +93,7 @@ func (p *panel) withBadDay(k collectors.KPI, baseline *collectors.Baseline, badD
 
 	l, _ := b.limitOf(k)
 	learned := b.ofBaseline(collectors.BaselineObservations, baseline).AtEnd().Each().Where(">", 0)
-	crossed := b.firingAlerts().Is(alertName, l.alerts...).Not(alertBaseline, "learned").AtEnd().Each()
+	crossed := b.firingAlerts().Is(alertName, l.alerts...).Not(alertBaseline, learnedRule).AtEnd().Each()
 	// Without the data, the line would replace the panel's text for missing data.
 	hasData := b.scope.Series(k.Numerator.Series[0]).Each().Where(">", 0)
 	threshold := promql.Number(l.Critical).Func("vector").AndAny(hasData.UnlessAny(learned).OrElse(crossed))

@@ -30,7 +30,7 @@ func (a *Alert) View() View {
 // IncidentViews returns the views for incidents of increasing age. Each view is for twice the age of the previous view.
 // Its window is no longer than that age, because a longer window would flatten the incident.
 func IncidentViews() (list []View) {
-	for age := minChartWindow; age < 3*day; age *= 2 {
+	for age := minChartWindow; age < 14*day; age *= 2 {
 		list = append(list, View{max(IncidentRange, 3*age), min(age, day)})
 	}
 	return list

@@ -66,6 +66,41 @@ func TestOverviewLinksToTheStartOfALongIncident(t *testing.T) {
 	assert.Equal(t, "now-2d", link.Query().Get("from"))
 }
 
+func TestOverviewLinksToTheStartOfAThresholdAlert(t *testing.T) {
+	boards, err := dashboards.All(dashboards.Defaults())
+	require.NoError(t, err)
+	for _, c := range []struct {
+		name, baseline string
+		age            time.Duration
+		from, window   string
+	}{
+		{"BotHandoverWaitLong", "", hour, "now-3h", "1h"},
+		{"BotHandoverWaitLong", "", 5 * hour, "now-12h", "4h"},
+		{"BotHandoverRateHigh", "fixed", 5 * hour, "now-1d", "1h"},
+		{"BotHandoverRateHigh", "fixed", 30 * hour, "now-2d", "16h"},
+		{"BotHandoverRateHigh", "fixed", 20 * day, "now-32d", "1d"},
+		{"BotExporterDown", "", hour, "now-3h", ""},
+		{"BotExporterDown", "", 3 * hour, "now-6h", "2h"},
+	} {
+		t.Run(c.name+" after "+c.age.String(), func(t *testing.T) {
+			series := `alertname="` + c.name + `",module="handover",severity="warning",bot="shop"`
+			if c.baseline != "" {
+				series += `,baseline="` + c.baseline + `"`
+			}
+			b := browser{boards: boards, now: time.Unix(0, 0).Add(c.age)}
+			b.history.Load(t, c.age, `ALERTS{alertstate="firing",`+series+`} 1 1`)
+			b.history.Load(t, c.age, `ALERTS_FOR_STATE{`+series+`} 60 60`)
+			// A new incident of another KPI must not shorten the range.
+			b.history.Load(t, c.age, `bot_incident_start_timestamp_seconds{bot="shop",kpi="csat"} 0 `+strconv.FormatInt(b.now.Unix(), 10))
+
+			link, err := url.Parse(b.alertLink(t, "Firing alerts", promtest.Alert{Name: c.name, Labels: labels.FromStrings("bot", "shop")}))
+			require.NoError(t, err)
+			assert.Equal(t, c.from, link.Query().Get("from"))
+			assert.Equal(t, c.window, link.Query().Get("var-smoothing"))
+		})
+	}
+}
+
 func TestLinksOfTunedAlertsOpenAChartOfTheProblem(t *testing.T) {
 	followAlertLinks(t, tunedRules(), tunedRules().cfg)
 }
