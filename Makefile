@@ -107,7 +107,7 @@ check-slow: tools ## Run only the tests that "make test" skips or shortens
 .PHONY: test-slow
 test-slow:
 	@tests=$$($(GO) run ./exporter/testutil/slowtests); \
-	  $(GO) test -p 4 -parallel 3 -timeout 60m -run "$$tests" ./deploy/deploytest ./exporter/testutil/faulttest ./cmd/bot-dashboards ./collectors ./...
+	  $(GO) test -p 4 -parallel 3 -timeout 60m -run "$$tests" ./deploy/test/deploytest ./exporter/testutil/faulttest ./cmd/bot-dashboards ./collectors ./...
 
 .PHONY: tools
 tools: $(addprefix $(TOOLS)/,$(TEST_TOOLS)) ## Build the external programs for the slow tests into .tools/bin
@@ -146,7 +146,7 @@ generate: licenses ## Regenerate the shipped and embedded files; never changes t
 
 .PHONY: missing
 missing: $(TOOLS)/promtool ## List the places that a new field, metric or alert must still be added to
-	SLOW_TESTS=1 PROMTOOL=$< $(GO) test -short -run '^TestEvery' ./collectors/... ./dashboards/... ./cmd/internal/analysis/why ./exporter/simulate ./deploy/bridges ./deploy/deploytest
+	SLOW_TESTS=1 PROMTOOL=$< $(GO) test -short -run '^TestEvery' ./collectors/... ./dashboards/... ./cmd/internal/analysis/why ./exporter/simulate ./deploy/bridges ./deploy/test/deploytest
 
 # MUTATED restricts the run to some paths. For MUTANT_FLAGS, see .tools/mutants/main.go.
 .PHONY: mutants
@@ -273,21 +273,21 @@ check-kubernetes: export HELM      := $(TOOLS)/helm
 check-kubernetes: export KUSTOMIZE := $(TOOLS)/kustomize
 check-kubernetes: export PATH      := $(TOOLS)/kubernetes/bin:$(PATH)
 check-kubernetes: $(addprefix $(TOOLS)/,kubernetes nats-server helm kustomize) ## Install and change the chart and manifests on a real Kubernetes (needs Podman, containerd and micromamba)
-	@exec .tools/scripts/containers .tools/scripts/cluster $(GO) test $(SHORT_FLAG) -count=1 -timeout 60m -v -run '^TestCluster' ./deploy/deploytest
+	@exec .tools/scripts/containers .tools/scripts/cluster $(GO) test $(SHORT_FLAG) -count=1 -timeout 60m -v -run '^TestCluster' ./deploy/test/deploytest
 
 .PHONY: check-containers
 check-containers: export PODMAN    := podman
 check-containers: export HELM      := $(TOOLS)/helm
 check-containers: export KUSTOMIZE := $(TOOLS)/kustomize
 check-containers: $(addprefix $(TOOLS)/,nats-server prometheus alertmanager helm kustomize) ## Test the image and compose.yaml, including upgrades and crashes (needs Podman)
-	@exec .tools/scripts/containers $(GO) test $(SHORT_FLAG) -count=1 -timeout 60m -run '^TestContainer' ./deploy/deploytest
+	@exec .tools/scripts/containers $(GO) test $(SHORT_FLAG) -count=1 -timeout 60m -run '^TestContainer' ./deploy/test/deploytest
 
 .PHONY: drill-alerts
 drill-alerts: export ALERT_DRILL  := 1
 drill-alerts: export PROMETHEUS   := $(TOOLS)/prometheus
 drill-alerts: export ALERTMANAGER := $(TOOLS)/alertmanager
 drill-alerts: $(TOOLS)/prometheus $(TOOLS)/alertmanager ## Simulate incidents and check that the right alerts fire and then resolve
-	$(GO) test -count=1 -v -run '^TestAlertDrill$$' ./deploy/deploytest
+	$(GO) test -count=1 -v -run '^TestAlertDrill$$' ./deploy/test/deploytest
 
 .PHONY: check-alerts
 check-alerts: $(TOOLS)/prometheus $(TOOLS)/promtool ## Check that outages fire alerts and healthy bots do not, and print the alerts' delays and false alarms
@@ -358,11 +358,11 @@ $(TOOLS)/collector: $(call pinned_by,collector) .tools/collector/main.go
 # This target produces the figures in deploy/docs/reference/capacity.md.
 .PHONY: bench
 bench: $(TOOLS)/nats-server $(TOOLS)/bento ## Measure speed, freshness, scrapes and memory
-	$(GO) test -run '^$$' -bench 'Speed|Restore' -benchtime 3x ./deploy/deploytest
-	BENTO=$(TOOLS)/bento $(GO) test -run '^$$' -bench Mapping -benchtime 1x ./deploy/deploytest
-	$(GO) test -run '^$$' -bench Freshness -benchtime 1000x ./deploy/deploytest
-	$(GO) test -run '^$$' -bench Capacity -benchtime 1x ./deploy/deploytest
-	$(GO) test -run '^$$' -bench ReportPage -benchtime 3x -timeout 30m ./deploy/deploytest
+	$(GO) test -run '^$$' -bench 'Speed|Restore' -benchtime 3x ./deploy/test/deploytest
+	BENTO=$(TOOLS)/bento $(GO) test -run '^$$' -bench Mapping -benchtime 1x ./deploy/test/deploytest
+	$(GO) test -run '^$$' -bench Freshness -benchtime 1000x ./deploy/test/deploytest
+	$(GO) test -run '^$$' -bench Capacity -benchtime 1x ./deploy/test/deploytest
+	$(GO) test -run '^$$' -bench ReportPage -benchtime 3x -timeout 30m ./deploy/test/deploytest
 	$(GO) test -run '^$$' -bench 'HistoryReport|Recording|Baselines' -benchtime 10x -timeout 60m ./exporter/report
 	$(GO) test -run '^$$' -bench BaselineSnapshot ./collectors
 	$(GO) test -run '^$$' -bench 'LargeChatLog|LastHour' -benchtime 1x -timeout 30m ./cmd/bot-exporter

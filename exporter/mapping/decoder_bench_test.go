@@ -9,7 +9,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// BenchmarkDecode is for profiling. BenchmarkMapping in deploy/deploytest measures the whole exporter.
+// BenchmarkDecode is for profiling. BenchmarkMapping in deploy/test/deploytest measures the whole exporter.
 func BenchmarkDecode(b *testing.B) {
 	p, err := Parse(`{bot: $subject[1], channel: .meta.channel, chat: .conversation.id, user: .customer.id, time: .ts, botversion: .meta.release}
 		+ if   $subject[2] == "opened" then {type: "chat.started"}

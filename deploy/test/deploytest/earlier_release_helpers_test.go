@@ -18,7 +18,7 @@ func releasedDeployDir(t *testing.T, release string) string {
 		t.Skip("this clone does not have the commit", release)
 	}
 	dir := t.TempDir()
-	succeeds(t, root, "git", "archive", "--output="+dir+"/deploy.tar", release, "deploy/helm/bot-exporter", "deploy/deploytest/testdata")
+	succeeds(t, root, "git", "archive", "--output="+dir+"/deploy.tar", release, "deploy/helm/bot-exporter", "deploy/*deploytest/testdata/*")
 	succeeds(t, dir, "tar", "--extract", "--file=deploy.tar")
 	return filepath.Join(dir, "deploy")
 }

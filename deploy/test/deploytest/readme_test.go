@@ -241,7 +241,7 @@ func overviewQuery(t *testing.T, title string) string {
 			Targets []struct{ Expr string }
 		}
 	}
-	require.NoError(t, json.Unmarshal([]byte(read(t, "../grafana/dashboards/bot-overview.json")), &overview))
+	require.NoError(t, json.Unmarshal([]byte(read(t, deploy+"/grafana/dashboards/bot-overview.json")), &overview))
 	for _, panel := range overview.Panels {
 		if panel.Title == title {
 			return dashboards.View{Range: 24 * time.Hour}.Fill(panel.Targets[0].Expr)

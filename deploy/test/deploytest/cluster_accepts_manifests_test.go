@@ -22,7 +22,7 @@ func TestClusterAcceptsChartAndManifests(t *testing.T) {
 	for _, release := range proctest.Releases() {
 		t.Run("helm upgrade from "+release, func(t *testing.T) {
 			before := releasedDeployDir(t, release)
-			for _, values := range []string{"", "deploytest/testdata/everything.yaml"} {
+			for _, values := range []string{"", "test/deploytest/testdata/everything.yaml"} {
 				c.checkUpgrade(t, before, values)
 			}
 		})

@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	root   = "../.."
-	deploy = ".."
+	root   = "../../.."
+	deploy = "../.."
 )
 
 // usage holds the flags and environment variables that the program's help lists.

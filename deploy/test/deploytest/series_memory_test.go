@@ -20,7 +20,7 @@ import (
 // documentedSize returns the size in bytes that a row of deploy/docs/reference/capacity.md states.
 func documentedSize(t *testing.T, row string) float64 {
 	t.Helper()
-	text, err := os.ReadFile("../docs/reference/capacity.md")
+	text, err := os.ReadFile(deploy + "/docs/reference/capacity.md")
 	require.NoError(t, err)
 	m := regexp.MustCompile(`(?m)^\| ` + row + `[^|]*\| ([0-9.]+) (B|kB)`).FindSubmatch(text)
 	require.NotNil(t, m, row)

@@ -55,7 +55,7 @@ func TestAlertDrill(t *testing.T) {
 			"group_interval: 30m", "group_interval: 5s",
 			"- name: assistant\n", "- name: assistant"+webhook, "- name: operations\n", "- name: operations"+webhook)))
 
-	succeeds(t, root, "go", "run", "./cmd/bot-dashboards", "generate", "--out="+dir, "--config=deploy/deploytest/testdata/drill.yml")
+	succeeds(t, root, "go", "run", "./cmd/bot-dashboards", "generate", "--out="+dir, "--config=deploy/test/deploytest/testdata/drill.yml")
 	rules, err := filepath.Glob(dir + "/prometheus/rules/*.yml")
 	require.NoError(t, err)
 	require.NotEmpty(t, rules)

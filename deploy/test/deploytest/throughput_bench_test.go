@@ -18,7 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-// BenchmarkSpeed measures the throughput in ../docs/reference/capacity.md. An exporter without a checkpoint reads
+// BenchmarkSpeed measures the throughput in deploy/docs/reference/capacity.md. An exporter without a checkpoint reads
 // a million events from a NATS server that shares its cores. The CPU time per event does not depend
 // on the number of cores.
 func BenchmarkSpeed(b *testing.B) {

@@ -52,7 +52,7 @@ func (m *machine) checkArchive(out string) {
 	assert.ElementsMatch(m.t, want, archive)
 }
 
-var forDevelopers = regexp.MustCompile(`\.go$|^deploy/(deploytest/|docker/(local|release)|bridges/[^/]+/(fixtures/|events\.ndjson|kpis\.txt))`)
+var forDevelopers = regexp.MustCompile(`\.go$|^deploy/(test/|docker/(local|release)|bridges/[^/]+/(fixtures/|events\.ndjson|kpis\.txt))`)
 
 // The package scripts run against a temporary root directory. They must send the right commands to
 // systemd and leave the right files.

@@ -17,7 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// BenchmarkCapacity measures the figures in ../docs/reference/capacity.md: the bytes of memory and of checkpoint
+// BenchmarkCapacity measures the figures in deploy/docs/reference/capacity.md: the bytes of memory and of checkpoint
 // per user, per open chat and so on.
 func BenchmarkCapacity(b *testing.B) {
 	user := func(i int, apply func(event.Event)) {
