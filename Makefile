@@ -97,17 +97,13 @@ test: ## Run the fast tests of every package (needs only Go)
 	@env $(addprefix -u ,$(TOOL_VARIABLES)) $(GO) test -short -p 4 -timeout 30m ./...
 
 .PHONY: check
-check: test check-slow ## Run all tests, including the slow ones and those that need external programs
-
-.PHONY: check-slow
-check-slow: tools ## Run only the tests that "make test" skips or shortens
-	@$(MAKE) --no-print-directory test-slow
+check: tools ## Run all tests, including the slow ones and those that need external programs
+	@$(MAKE) --no-print-directory test-all
 
 # This target runs in a second make process, which finds the programs that "tools" has just built. The longest packages start first.
-.PHONY: test-slow
-test-slow:
-	@tests=$$($(GO) run ./exporter/testutil/slowtests); \
-	  $(GO) test -p 4 -parallel 3 -timeout 60m -run "$$tests" ./deploy/test/deploytest ./exporter/testutil/faulttest ./cmd/bot-dashboards ./collectors ./...
+.PHONY: test-all
+test-all:
+	@$(GO) test -p 4 -parallel 3 -timeout 60m ./deploy/test/deploytest ./exporter/testutil/faulttest ./cmd/bot-dashboards ./collectors ./...
 
 .PHONY: tools
 tools: $(addprefix $(TOOLS)/,$(TEST_TOOLS)) ## Build the external programs for the slow tests into .tools/bin
