@@ -227,11 +227,7 @@ func TestChartAcceptsReusedValuesOfReleases(t *testing.T) {
 			require.NoError(t, os.CopyFS(dir, os.DirFS(chart)))
 			require.NoError(t, os.WriteFile(dir+"/values.yaml", []byte(values), 0o600))
 			assert.Equal(t, proctest.Run(t, helm(t, chart, interval.FindString(values))), proctest.Run(t, helm(t, dir, "")))
-			tests := old + "/test"
-			if _, err := os.Stat(tests); err != nil { // releases up to 0.8.0 lack this directory
-				tests = old
-			}
-			proctest.Run(t, helm(t, dir, read(t, tests+"/deploytest/testdata/everything.yaml")))
+			proctest.Run(t, helm(t, dir, read(t, old+"/test/deploytest/testdata/everything.yaml")))
 		})
 	}
 }

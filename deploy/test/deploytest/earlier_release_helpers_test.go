@@ -20,7 +20,11 @@ func releasedDeployDir(t *testing.T, release string) string {
 	dir := t.TempDir()
 	succeeds(t, root, "git", "archive", "--output="+dir+"/deploy.tar", release, "deploy/helm/bot-exporter", "deploy/*deploytest/testdata/*")
 	succeeds(t, dir, "tar", "--extract", "--file=deploy.tar")
-	return filepath.Join(dir, "deploy")
+	dir = filepath.Join(dir, "deploy")
+	if _, err := os.Stat(dir + "/test"); err != nil { // releases up to 0.8.0 have their tests directly in deploy
+		require.NoError(t, os.Symlink(".", dir+"/test"))
+	}
+	return dir
 }
 
 // releasesWithImages returns the earlier releases whose images .tools/scripts/containers has built,
