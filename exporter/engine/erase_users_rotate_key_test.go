@@ -117,7 +117,7 @@ func TestEraseCompletesInterruptedAttempt(t *testing.T) {
 	require.Len(t, a.checkpoints, 1)
 }
 
-func TestEraseFailureLeavesCheckpointsUnchanged(t *testing.T) {
+func TestEraseRejectsUnknownNamesAndAnotherKey(t *testing.T) {
 	t.Parallel()
 	cfg := testConfig()
 	a, users := storeWithHistory(t, cfg)
@@ -129,17 +129,40 @@ func TestEraseFailureLeavesCheckpointsUnchanged(t *testing.T) {
 	other.KeyID = "another"
 	_, err := Erase(other, a, users, noopBegin)
 	require.ErrorContains(t, err, "the pseudonymization key has ID another")
-	_, err = Erase(cfg, &generationStore{}, users, noopBegin)
-	require.ErrorIs(t, err, ErrNoCheckpoint)
-	n := len(a.checkpoints)
-	tries := a.attempts()
-	_, err = Erase(cfg, a, users, func() error { return errors.New("stopped") })
-	require.ErrorContains(t, err, "stopped")
-	require.Equal(t, tries, a.attempts())
-	a.failSaves(errors.New("disk full"))
-	_, err = Erase(cfg, a, users, noopBegin)
-	require.ErrorContains(t, err, "disk full")
-	require.Len(t, a.checkpoints, n, "older checkpoints must be kept")
+}
+
+func TestFailedChangeLeavesCheckpointsUnchanged(t *testing.T) {
+	t.Parallel()
+	cfg := testConfig()
+	for name, change := range map[string]func(store GenerationStore, users []UserRef, begin func() error) error{
+		"erase": func(store GenerationStore, users []UserRef, begin func() error) error {
+			_, err := Erase(cfg, store, users, begin)
+			return err
+		},
+		"rekey": func(store GenerationStore, _ []UserRef, begin func() error) error {
+			_, err := Rekey(cfg, store, func() ([16]byte, string, error) { return [16]byte{1}, "new", begin() })
+			return err
+		},
+		"relearn": func(store GenerationStore, users []UserRef, begin func() error) error {
+			_, err := Relearn(cfg, store, collectors.BaselineFilter{Bot: users[0].Bot}, begin)
+			return err
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			store, users := storeWithHistory(t, cfg)
+			checkpoints, saves := len(store.checkpoints), store.attempts()
+			require.ErrorIs(t, change(&generationStore{}, users, noopBegin), ErrNoCheckpoint)
+
+			stopped := errors.New("stopped")
+			require.ErrorIs(t, change(store, users, func() error { return stopped }), stopped)
+			require.Equal(t, saves, store.attempts(), "nothing may be saved after the callback has failed")
+
+			diskFull := errors.New("disk full")
+			store.failSaves(diskFull)
+			require.ErrorIs(t, change(store, users, noopBegin), diskFull)
+			require.Len(t, store.checkpoints, checkpoints, "older checkpoints must be kept")
+		})
+	}
 }
 
 func TestEraseReportsChannelsBeyondLimit(t *testing.T) {
