@@ -11,6 +11,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 	"github.com/stretchr/testify/require"
+	"google.golang.org/protobuf/encoding/prototext"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -112,4 +113,37 @@ func render(t require.TestingT, c *Snapshot, p Options) string {
 	var b bytes.Buffer
 	require.NoError(t, c.Render(&b, p))
 	return b.String()
+}
+
+// requireSameOutput compares two outputs byte by byte. A failure shows only the first line that differs, after the lines before it.
+func requireSameOutput(t require.TestingT, format expfmt.Format, want, got string) {
+	if want == got {
+		return
+	}
+	const linesBefore = 5
+	wantLines, gotLines := readableLines(format, want), readableLines(format, got)
+	family := ""
+	for i := range min(len(wantLines), len(gotLines)) {
+		if strings.HasPrefix(wantLines[i], "name:") || strings.HasPrefix(wantLines[i], "# HELP") {
+			family = wantLines[i]
+		}
+		first := max(i-linesBefore, 0)
+		require.Equal(t, wantLines[first:i+1], gotLines[first:i+1], "%s, after %s", format, family)
+	}
+	require.FailNow(t, "the outputs have the same content, but different bytes", format)
+}
+
+// readableLines returns an output as text. The last line says how it ends.
+func readableLines(format expfmt.Format, output string) (lines []string) {
+	if format.FormatType() != expfmt.TypeProtoDelim {
+		return append(strings.Split(output, "\n"), "EOF")
+	}
+	decoder := expfmt.NewDecoder(strings.NewReader(output), format)
+	for {
+		var family dto.MetricFamily
+		if err := decoder.Decode(&family); err != nil {
+			return append(lines, err.Error())
+		}
+		lines = append(lines, strings.Split(prototext.Format(&family), "\n")...)
+	}
 }

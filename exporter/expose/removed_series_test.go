@@ -57,7 +57,7 @@ func TestRemovalLeavesOtherSeriesUnchanged(t *testing.T) {
 	require.Equal(t, "1=0 3=2 new=0 newer=0", toolCalls(t, c, first+1), "a client that missed the second snapshot")
 	require.Equal(t, "1=3 3=2 new=1 newer=1", toolCalls(t, c, c.Copy+1))
 	for _, format := range Formats() {
-		require.Equal(t, encodeWithLibrary(t, libraryFamilies(set, monthLater), format), render(t, c, Options{Format: format}))
+		requireSameOutput(t, format, encodeWithLibrary(t, libraryFamilies(set, monthLater), format), render(t, c, Options{Format: format}))
 	}
 
 	total := 0.0

@@ -75,11 +75,11 @@ func TestRenderingEqualsLibrary(t *testing.T) {
 		t.Helper()
 		c := f.read(set, set.Clock())
 		for _, format := range Formats() {
-			require.Equal(t, encodeWithLibrary(t, libraryFamilies(set, set.Clock()), format), render(t, c, Options{Format: format}))
+			requireSameOutput(t, format, encodeWithLibrary(t, libraryFamilies(set, set.Clock()), format), render(t, c, Options{Format: format}))
 		}
 		c = part.read(set, set.Clock())
 		for _, format := range Formats() {
-			require.Equal(t, encodeWithLibrary(t, withLabel(libraryFamilies(set, set.Clock()), "partition", "3"), format), render(t, c, Options{Format: format}))
+			requireSameOutput(t, format, encodeWithLibrary(t, withLabel(libraryFamilies(set, set.Clock()), "partition", "3"), format), render(t, c, Options{Format: format}))
 		}
 	}
 	same()
@@ -127,7 +127,7 @@ func TestSnapshotIsImmutable(t *testing.T) {
 	apply(200, 600)
 	f.read(set, set.Clock())
 	for i, format := range Formats() {
-		require.Equal(t, want[i], render(t, &first, Options{Format: format}))
+		requireSameOutput(t, format, want[i], render(t, &first, Options{Format: format}))
 	}
 }
 
@@ -157,7 +157,7 @@ func TestManyNewSeriesAreCopiedIncrementally(t *testing.T) {
 	f.layout.Finish(&f.snapshot)
 	require.Positive(t, parts)
 	format := expfmt.NewFormat(expfmt.TypeTextPlain)
-	require.Equal(t, encodeWithLibrary(t, libraryFamilies(set, set.Clock()), format), render(t, &f.snapshot, Options{Format: format}))
+	requireSameOutput(t, format, encodeWithLibrary(t, libraryFamilies(set, set.Clock()), format), render(t, &f.snapshot, Options{Format: format}))
 }
 
 func TestNumberFormattingEqualsLibrary(t *testing.T) {
@@ -179,7 +179,7 @@ func TestNumberFormattingEqualsLibrary(t *testing.T) {
 			}
 		}
 		for _, format := range Formats() {
-			require.Equal(t, encodeWithLibrary(t, want, format), render(t, c, Options{Format: format}))
+			requireSameOutput(t, format, encodeWithLibrary(t, want, format), render(t, c, Options{Format: format}))
 		}
 	})
 }
@@ -202,7 +202,7 @@ func TestProcessMetricsAreMergedAndFilteredByName(t *testing.T) {
 	for _, names := range [][]string{nil, {}, {"zzz", "bot_messages_total", "bot_chat_duration_seconds"}, {"up"}} {
 		want := slices.DeleteFunc(slices.Clone(all), func(mf *dto.MetricFamily) bool { return names != nil && !slices.Contains(names, mf.GetName()) })
 		for _, format := range Formats() {
-			require.Equal(t, encodeWithLibrary(t, want, format), render(t, NewSnapshot(set, 1e18), Options{Format: format, Process: own, Names: names}))
+			requireSameOutput(t, format, encodeWithLibrary(t, want, format), render(t, NewSnapshot(set, 1e18), Options{Format: format, Process: own, Names: names}))
 		}
 	}
 }
@@ -265,9 +265,9 @@ func TestNewSeriesAreZero(t *testing.T) {
 	f := scraper{layout: Layout{LastScrapeTime: 1e18 - 1}}
 	c := f.read(set, 1e18)
 	for _, format := range Formats() {
-		require.Equal(t, encodeWithLibrary(t, zero, format), render(t, c, Options{Format: format, Since: c.Copy}))
-		require.Equal(t, encodeWithLibrary(t, full, format), render(t, c, Options{Format: format, Since: c.Copy + 1}))
-		require.Equal(t, encodeWithLibrary(t, full, format), render(t, c, Options{Format: format}))
+		requireSameOutput(t, format, encodeWithLibrary(t, zero, format), render(t, c, Options{Format: format, Since: c.Copy}))
+		requireSameOutput(t, format, encodeWithLibrary(t, full, format), render(t, c, Options{Format: format, Since: c.Copy + 1}))
+		requireSameOutput(t, format, encodeWithLibrary(t, full, format), render(t, c, Options{Format: format}))
 	}
 }
 
