@@ -35,6 +35,7 @@ type usual struct {
 	value, variance, tolerance float64
 	floor                      float64 // the lowest rate that the profile can predict for the hour
 	opening                    float64 // see openingRate
+	closed                     bool    // see closedRate
 }
 
 // forecast holds the usual values for one day.
@@ -76,6 +77,15 @@ func (p *Profile) newForecast(past []day) *forecast {
 	swing := min(noise.swing, maxSwing)
 	// A rate can jump when an office opens or closes, whereas ratings depend little on the time.
 	canJump := scale == Rate
+	var closed rhythm
+	if canJump && !p.spec.Presence {
+		for hour := range closed {
+			closed[hour] = closedRate(sameWeekday, hour, &daily, noise)
+			rise := max(closed[hour]-rates[hour], 0)
+			rates[hour] += rise
+			doubts[hour] += unsure * rise
+		}
+	}
 	isKnownKind := len(sameWeekday) > 0 || p.spec.Staffed && isMidweek(number) && !slices.ContainsFunc(similar, isWeekend)
 	if canJump && !isKnownKind {
 		swing = math.Hypot(swing, newWeekdaySwing)
@@ -111,6 +121,7 @@ func (p *Profile) newForecast(past []day) *forecast {
 			value:     scale.valueOf(rate),
 			variance:  square(unit) * noise.dispersion * variance(rate),
 			tolerance: math.Abs(unit) * max(tolerance, 0),
+			closed:    closed[hour] > 0,
 		}
 		if p.spec.Staffed {
 			f.hours[hour].opening = openingRate(days, number, hour, &rates)

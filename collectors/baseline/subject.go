@@ -151,7 +151,9 @@ func (s *Subject) judge() (opened bool) {
 	for i, test := range s.spec.Tests {
 		switch test {
 		case Worse:
-			s.detectors[i].watchShift(&latest, late, s.spec, s.isClosedDesk)
+			if !usual.hides(&s.detectors[i].incident) {
+				s.detectors[i].watchShift(&latest, late, s.spec, s.isClosedDesk)
+			}
 			opened = s.watchWorsenings(latest, late, &usual)
 		case Better:
 			mirrored := latest.mirrored()

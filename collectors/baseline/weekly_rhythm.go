@@ -5,6 +5,9 @@ import (
 	"slices"
 )
 
+// unsure is the share by which an adjustment for a day of the week can be wrong, because it rests on few weeks.
+const unsure = 0.4
+
 // onWeekdayOf returns the days that fall on the same day of the week as the day with the given number.
 func onWeekdayOf(days []lesson, number int64) (same []*lesson) {
 	for i := range days {
@@ -21,7 +24,6 @@ func onWeekdayOf(days []lesson, number int64) (same []*lesson) {
 // An hour moves by the median of its differences in those weeks and of no difference at all. A difference therefore counts
 // in full only if it has recurred. The second result says by how much each rate may be too low.
 func weeklyRhythm(days []lesson, number int64, daily *rhythm, n noise) (rates, doubts rhythm) {
-	const unsure = 0.4 // the share by which an adjustment can be wrong, because it rests on few weeks
 	weeks := onWeekdayOf(days, number)
 	differences := make([]float64, 0, Days+1)
 	for hour, rate := range daily {

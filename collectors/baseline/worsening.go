@@ -48,7 +48,9 @@ func (s *Subject) watchWorsenings(latest evidence, late overdue, u *usual) (open
 		late = overdue{moreFailures * late.before, moreFailures * late.after}
 		rate += w.level
 
-		w.watchShift(&latest, late, &spec, s.isClosedDesk)
+		if !u.hides(&w.incident) {
+			w.watchShift(&latest, late, &spec, s.isClosedDesk)
+		}
 		opened = opened || w.incident.opened == minute
 		outer = &w.detector
 	}

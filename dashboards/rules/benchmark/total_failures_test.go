@@ -68,6 +68,7 @@ var circumstances = []circumstance{
 	{name: "Open incident", milder: period{outage.from - 5*day, outage.from}},
 	{name: "Young", changes: with(pilot(outage.from-4*day, 0))},
 	{name: "Office hours", changes: with(officeDesk)},
+	{name: "Weekly closure", changes: with(closedOnTuesdayEvenings)},
 	{name: "Open LLM incident", changes: with(during(from(outage.from-5*day), llmErrorRate(0.25)))},
 	{name: "Recent incident", milder: lasting(outage.from-2*day, 36*hour)},
 	{name: "Same time last week", milder: lasting(outage.from-week, 8*hour)},
@@ -89,14 +90,22 @@ var quickCells = []string{"Open incident/LLM", "Side channel/Handovers", "Steady
 
 // missedCells lists the cells that miss their goals. The manual must name their kinds.
 var missedCells = []string{
-	"Small/New segment", // it has 30 chats a day
-	"Campaign/Traffic",  // 5% of three times the usual traffic remains
-	"Variable/Healthy",  // its worst ordinary days look like outages
+	"Small/New segment",          // it has 30 chats a day
+	"Weekly closure/New segment", // it has too few chats before the closure
+	"Campaign/Traffic",           // 5% of three times the usual traffic remains
+	"Variable/Healthy",           // its worst ordinary days look like outages
 }
 
 func unchanged(*world)                   {}
 func llmErrorRate(rate float64) change   { return func(w *world) { w.llmErrors = rate } }
 func acceptedShare(share float64) change { return func(w *world) { w.accepted *= share } }
+
+func closedOnTuesdayEvenings(w *world) {
+	if lasting(day+18*hour, 6*hour).contains(w.minute % week) {
+		trafficTimes(0.2)(w)
+		w.handovers = 1
+	}
+}
 
 func segmentAt(name string, handovers float64) change {
 	return func(w *world) { w.segment, w.segmentHandovers = name, handovers }
