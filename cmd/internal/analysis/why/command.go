@@ -96,6 +96,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		}
 		r := result{Answer: answer, question: answer.Question, link: *link, zone: in.Config.KPIs.Session.Location, read: read.coverage}
 		r.bot = flags.Bot
+		r.channel = flags.Channel
 		r.from = span.From
 		r.lacksPast = lacksPast
 		r.next = flags.NewFollowUp(in, read.ReadResult)

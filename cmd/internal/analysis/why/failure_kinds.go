@@ -18,6 +18,7 @@ import (
 // "cases").
 type Question struct {
 	names []string // alerts and KPIs that this question explains
+	alert string   // the alert that the user named, unless it is the first name
 	Cases string   // plural noun for the cases, such as "chats"
 	// predicate describes the failure in a sentence, such as "were abandoned" in "20% of 692 chats were abandoned". LIMIT stands for a
 	// threshold, such as "more than 2s". ITEM stands for the item of the measure.
@@ -102,9 +103,19 @@ func (q *Question) Name() string { return q.names[0] }
 // Alert returns the name of the question's alert, or "" if the question belongs only to a KPI.
 func (q *Question) Alert() string {
 	if strings.HasPrefix(q.names[0], "Bot") {
-		return q.names[0]
+		return cmp.Or(q.alert, q.names[0])
 	}
 	return ""
+}
+
+// askedAs returns the question under one of its names. If several alerts share it, the answer then refers to the right runbook.
+func (q *Question) askedAs(name string) *Question {
+	if name == q.names[0] || !strings.HasPrefix(name, "Bot") {
+		return q
+	}
+	renamed := *q
+	renamed.alert = name
+	return &renamed
 }
 
 // allNames returns the names of all alerts and KPIs that this package can explain.
@@ -150,7 +161,7 @@ func Lookup(name string) (*Question, error) {
 		for _, current := range questions[i].names {
 			for _, accepted := range []string{current, cmp.Or(former[current], current)} {
 				if strings.EqualFold(accepted, strings.TrimSpace(name)) {
-					return &questions[i], nil
+					return questions[i].askedAs(current), nil
 				}
 				if spelling.Similar(name, accepted) {
 					similar = current

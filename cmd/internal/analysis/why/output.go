@@ -26,7 +26,7 @@ type result struct {
 	excludedChats int            // the number of those chats
 	link          string         // URL template in which {chat} stands for a chat ID; optional
 	zone          *time.Location
-	bot           string // the value of --bot
+	bot, channel  string // the values of --bot and --channel
 	next          input.FollowUp
 	read          coverage
 	unknownReason string // set if the layout of a chat log dictates the KPI
@@ -64,6 +64,9 @@ func (r *result) writeText(out io.Writer) error {
 	}
 	r.writeWeighting(out)
 	steps := r.segmentSteps()
+	if r.mayNeedMoreChannels() {
+		steps = append(steps, "One channel can have too few "+q.Cases+" to show a cause. To analyze all channels, omit --channel.")
+	}
 	if r.release != nil && !q.ServiceDesk {
 		step := fmt.Sprintf("The bot %s had a release at %s.", r.release.Bot, r.clock(r.release.At))
 		if r.Causes != nil && !r.fromRelease { // otherwise, verdict would only suggest this command again
@@ -135,6 +138,12 @@ func (r *result) writeWeighting(out io.Writer) {
 	if r.Weighted != nil {
 		fmt.Fprintf(out, "The search for causes gives very active users less weight, which changes this rate to %.0f%%.\n", *r.Weighted)
 	}
+}
+
+// mayNeedMoreChannels reports whether a known problem of one channel has neither a cause nor anything that is ruled out.
+func (r *result) mayNeedMoreChannels() bool {
+	isConclusive := slices.ContainsFunc(r.Causes, func(c Cause) bool { return c.Values != nil || c.RuledOut != nil })
+	return r.channel != "" && !r.from.IsZero() && !isConclusive && !r.question.Traffic
 }
 
 // examinedOnlySegments reports whether the task was to find the segment that an alert is about.

@@ -171,3 +171,20 @@ func TestWhyOmitsTheDateForTwelveHours(t *testing.T) {
 		require.Equal(t, "2006-01-02 15:04 MST", timeLayout(time.Now().Add(-12*time.Hour-1)))
 	})
 }
+
+func TestInconclusiveAnswerAboutAChannelSuggestsAllChannels(t *testing.T) {
+	const hint = "\nOne channel can have too few CSAT ratings to show a cause. To analyze all channels, omit --channel.\n"
+	question, err := Lookup("BotCSATDropped")
+	require.NoError(t, err)
+	text := func(channel string, causes ...Cause) string {
+		var out strings.Builder
+		r := result{Answer: Answer{Causes: causes}, question: question, zone: time.UTC, from: time.Unix(1, 0), channel: channel}
+		require.NoError(t, r.writeText(&out))
+		return out.String()
+	}
+	require.Contains(t, text("web"), hint)
+	require.Contains(t, text("web", Cause{}), hint)
+	require.NotContains(t, text("web", Cause{RuledOut: everyKind}), hint)
+	require.NotContains(t, text(""), hint)
+	require.Contains(t, text(""), "see the runbook for the BotCSATDropped alert.")
+}
