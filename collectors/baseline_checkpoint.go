@@ -140,7 +140,7 @@ func (p *profiles) loadDetectors(r *codec.Reader, loaded []*subject) {
 	}
 	for range r.Len(2) {
 		bot := r.String()
-		p.shown[bot] = evidence(r.Uint())
+		p.shown[bot] = signalSet(r.Uint())
 	}
 	p.refused.Load(r)
 }

@@ -33,7 +33,7 @@ type profiles struct {
 	byKind   [][]*learner // the learners that observe each event kind
 	ofChats  []*learner   // the learners that observe closed chats
 
-	shown   map[string]evidence      // for each bot
+	shown   map[string]signalSet     // for each bot
 	refused *metric.SparseCounterVec // see overflowFamily
 
 	monitor  *baseline.Monitor
@@ -55,7 +55,7 @@ type profiles struct {
 type learner struct {
 	*Baseline
 	outcome            string
-	needs, changesWith evidence           // see Measure
+	needs, changesWith signalSet          // see Measure
 	shownBy            *metric.Def        // see Measure
 	count, sum         Tally              // the denominator and the numerator of the measure
 	twin               *learner           // see baseline.Spec.TwinOf; may be nil
@@ -85,7 +85,7 @@ type subject struct {
 
 func newProfiles(modules []*Module, pairs *metric.Pairs, sessions *session.State) *profiles {
 	p := &profiles{pairs: pairs, sessions: sessions, monitor: new(baseline.Monitor), byKind: make([][]*learner, len(event.Kinds())+1)}
-	p.shown = map[string]evidence{}
+	p.shown = map[string]signalSet{}
 	p.refused = metric.NewSparseCounterVec(LabelOverflow, pairs)
 	p.bots.limit = maxBotProfiles
 	p.items.limit = maxItemProfiles

@@ -9,12 +9,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// evidence is a set of the signals that a bot has shown in any of its channels. Until a bot has shown a signal, a rate of 0%
+// signalSet is a set of the signals that a bot has shown in any of its channels. Until a bot has shown a signal, a rate of 0%
 // may only mean that the data is missing. Checkpoints store these values.
-type evidence uint8
+type signalSet uint8
 
 const (
-	hasHandovers evidence = 1 << iota
+	hasHandovers signalSet = 1 << iota
 	hasFallbacks
 	hasEscalations
 	hasNonFallbacks // "fallback": false, which proves that a rate of 0% is true
@@ -53,7 +53,7 @@ func (p *profiles) isReported(s *subject, at int64) bool {
 }
 
 // show records a signal. If it is new, the profiles of the bot or of the channel that depend on it start again.
-func (p *profiles) show(pair metric.Pair, signal evidence, clock int64) {
+func (p *profiles) show(pair metric.Pair, signal signalSet, clock int64) {
 	bot, _ := p.pairs.Labels(pair)
 	shown := p.shown[bot]
 	if shown|signal != shown {
@@ -77,7 +77,7 @@ func (p *profiles) show(pair metric.Pair, signal evidence, clock int64) {
 
 // isNewToChannel reports whether a young channel has hardly had a signal so far. The bot has then shown it only in a test
 // or in another channel. For an older channel, a rate of 0% counts as true.
-func (p *profiles) isNewToChannel(pair metric.Pair, signal evidence, clock int64) bool {
+func (p *profiles) isNewToChannel(pair metric.Pair, signal signalSet, clock int64) bool {
 	const young, minCount, maxRate = int64(14 * 24 * time.Hour), 100, 0.005
 	i := slices.IndexFunc(p.learners, func(l *learner) bool { return l.needs == signal && len(l.Per) == 0 })
 	if i < 0 {
@@ -114,7 +114,7 @@ func (s *subject) restartIfDue(chat *session.Chat, clock int64) {
 	}
 }
 
-func (p *profiles) dependents(bot string, signal evidence) (list []*subject) {
+func (p *profiles) dependents(bot string, signal signalSet) (list []*subject) {
 	for _, s := range p.subjects {
 		if own, _ := p.pairs.Labels(s.pair); own == bot && (s.learner.needs|s.learner.changesWith)&signal != 0 {
 			list = append(list, s)
@@ -125,7 +125,7 @@ func (p *profiles) dependents(bot string, signal evidence) (list []*subject) {
 
 // forgetBeforeSignal removes the hours before a signal first appeared from profiles that were seeded, or that a release
 // up to 0.7.0 has stored. If the total is higher than the profiles remember, the signal is older than they are.
-func (p *profiles) forgetBeforeSignal(bot string, signal evidence, total float64) {
+func (p *profiles) forgetBeforeSignal(bot string, signal signalSet, total float64) {
 	dependents := p.dependents(bot, signal)
 	start := p.sessions.Clock()
 	for _, s := range dependents {
@@ -143,7 +143,7 @@ func (p *profiles) forgetBeforeSignal(bot string, signal evidence, total float64
 }
 
 // eachSignal visits the signals that the KPI counters have of each bot, with the number of times that they appeared.
-func (s *Set) eachSignal(visit func(bot string, signal evidence, total float64)) {
+func (s *Set) eachSignal(visit func(bot string, signal signalSet, total float64)) {
 	for _, l := range s.profiles.learners {
 		signal := l.needs
 		if signal == 0 {

@@ -29,9 +29,9 @@ type Measure struct {
 	KPI     KPI
 	Outcome string // value of the label outcome, which distinguishes the measures of one baseline
 
-	needs       evidence    // the measure is learned only once the bot has shown this signal
+	needs       signalSet   // the measure is learned only once the bot has shown this signal
 	shownBy     *metric.Def // the KPI counter of that signal
-	changesWith evidence    // the measure, which observes closed chats, is learned again when the bot first shows this signal
+	changesWith signalSet   // the measure, which observes closed chats, is learned again when the bot first shows this signal
 }
 
 // Direction returns the way in which the KPI moves in the incidents that a test finds.

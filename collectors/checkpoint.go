@@ -208,7 +208,7 @@ func (s *Set) Restore(saved []RawSection) error {
 		return err
 	}
 	// Older checkpoints have no signals.
-	s.eachSignal(func(bot string, signal evidence, _ float64) { s.profiles.shown[bot] |= signal })
+	s.eachSignal(func(bot string, signal signalSet, _ float64) { s.profiles.shown[bot] |= signal })
 	return nil
 }
 
