@@ -81,7 +81,7 @@ func Generate(cfg Config) (map[string][]byte, error) {
 		}
 		add(m, groups)
 	}
-	// The optional groups come last, because the Helm chart omits them by cutting off the end of the
+	// The optional groups come last, because the Helm chart and the guides omit them by cutting off the end of the
 	// PrometheusRule. Their file is written even if it is empty, so that it replaces an older copy.
 	add("recorded", optionalGroups(cfg, list))
 	if err := w.writeOperatorFile(cfg, all); err != nil {

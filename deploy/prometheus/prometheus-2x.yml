@@ -5,6 +5,7 @@ global:
   scrape_interval: 1m
   evaluation_interval: 1m
 
+# Delete the optional rules/bot-recorded.yml, unless your own queries use its series.
 rule_files: [rules/*.yml]
 
 alerting:

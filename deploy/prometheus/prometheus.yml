@@ -6,6 +6,7 @@ global:
   scrape_interval: 1m   # KPIs change slowly, and a shorter interval slows down queries that cover weeks.
   evaluation_interval: 1m
 
+# Delete the optional rules/bot-recorded.yml, unless your own queries use its series.
 rule_files: [rules/*.yml]
 
 alerting:

@@ -236,6 +236,19 @@ func TestKustomizationsAreValid(t *testing.T) {
 	conform(t, read(t, deploy+"/kubernetes/bridge.yaml"))
 }
 
+func TestDocumentedKustomizeOverlayLeavesOutTheOptionalRules(t *testing.T) {
+	kustomize := proctest.Tool(t, "KUSTOMIZE")
+	overlay := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindStringSubmatch(read(t, deploy+"/kubernetes/README.md"))
+	require.NotNil(t, overlay)
+	dir := t.TempDir()
+	require.NoError(t, os.CopyFS(filepath.Join(dir, "bot-exporter/deploy/kubernetes"), os.DirFS(deploy+"/kubernetes")))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "kustomization.yaml"), []byte(overlay[1]), 0o600))
+
+	built := manifests(t, succeeds(t, ".", kustomize, dir))
+	want := withoutOptionalRules(t, rules.Defaults())["kubernetes/prometheusrule.yaml"]
+	assert.Equal(t, manifests(t, string(want))[0]["spec"], ofKind(t, built, "PrometheusRule")["spec"])
+}
+
 // The example overlay in the manifests' README, together with its patches, must have the documented
 // effect.
 func TestDocumentedKustomizeOverlayWorks(t *testing.T) {
@@ -247,10 +260,12 @@ func TestDocumentedKustomizeOverlayWorks(t *testing.T) {
 	}
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(filepath.Join(dir, "shipped"), os.DirFS(filepath.Join(deploy, "kubernetes"))))
-	generated := withoutOptionalRules(t, rules.Defaults())["kubernetes/prometheusrule.yaml"]
+	cfg := rules.Defaults()
+	cfg.GrafanaURL = "https://grafana.example.com"
+	generated := withoutOptionalRules(t, cfg)["kubernetes/prometheusrule.yaml"]
 	require.NoError(t, os.MkdirAll(filepath.Join(dir, "generated/kubernetes"), 0o700))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "generated/kubernetes/prometheusrule.yaml"), generated, 0o600))
-	text = strings.Replace(text, "[bot-exporter/deploy/kubernetes]", "[shipped]", 1)
+	text = strings.ReplaceAll(text, "[bot-exporter/deploy/kubernetes", "[shipped")
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "kustomization.yaml"), []byte(text), 0o600))
 	text = succeeds(t, ".", proctest.Tool(t, "KUSTOMIZE"), dir)
 	conform(t, text)

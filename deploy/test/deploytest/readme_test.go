@@ -169,7 +169,7 @@ until query <<< 'bot_exporter_ready == 1' | grep value; do sleep 0.1; done
 	script += publishToNATS + awaitUserMessage + startReceiver
 	script += "until curl -fs http://127.0.0.1:4318/-/ready; do sleep 0.1; done\n" + sendCompleteChat
 	script += `until query <<< 'sum by (job, bot) (sum_over_time(bot_chats_outcome_total[1h])) >= 3' | grep shop; do sleep 0.1; done
-curl -sS http://127.0.0.1:9090/api/v1/rules | grep -oE '"name":"Bot[A-Za-z]*"|https?://[^/]*/d/' | sort -u
+curl -sS http://127.0.0.1:9090/api/v1/rules | grep -oE '"name":"Bot[A-Za-z]*"|bot-[a-z]*\.yml|https?://[^/]*/d/' | sort -u
 nats stream info BOT_EVENTS --json | grep max_age
 ` + printStatusPage
 	tiles := map[string]float64{"Users (last $window)": 1, "Chats": 1, "Containment rate": 0, "Chat handover rate": 100, "CSAT score": 4}
@@ -187,6 +187,8 @@ grep '"title": "Bot overview"' ."$(sed -n 's/^ *path: //p' etc/grafana/provision
 	assert.Contains(t, out, fmt.Sprintf(`"max_age": %d,`, 22*24*time.Hour))
 	assert.Contains(t, out, "https://grafana.example.com/d/")
 	assert.NotContains(t, out, "localhost:3000")
+	assert.Contains(t, out, "bot-handover.yml")
+	assert.NotContains(t, out, "bot-recorded.yml")
 	assert.Contains(t, out, `"metric":{"bot":"shop","job":"bot-exporter"}`)
 	assert.Contains(t, out, `"name":"BotHandoverRateHigh"`)
 	assert.Contains(t, out, `"name":"BotCSATDropped"`)
