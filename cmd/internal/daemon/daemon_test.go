@@ -152,7 +152,7 @@ func TestSettingsReachTheRunningComponents(t *testing.T) {
 		"--receive.listen-address=127.0.0.1:0", "--debug.listen-address=127.0.0.1:0", "--web.enable-lifecycle", "--receive.chats=shop")
 	receiverURL := "http://" + d.receiver.listeners[0].Addr().String() + "/"
 	require.Equal(t, receiverURL, d.webOptions.Receiver.String())
-	require.Equal(t, "curl -s "+receiverURL+` -d '{"specversion":"1.0","id":"'$(date +%s)'","source":"/me","type":"acme.message.user",`+
+	require.Equal(t, "curl -s "+receiverURL+` -d '{"specversion":"1.0","id":"'$(head -c 12 /dev/urandom | base64)'","source":"/me","type":"acme.message.user",`+
 		`"data":{"bot":"demo","channel":"web","chat":"c1","user":"me"}}'`, d.webOptions.SendCommand)
 	require.Empty(t, d.webOptions.Warnings())
 	require.Empty(t, d.webOptions.SpanSummary())

@@ -21,7 +21,7 @@ func sampleEventCommand(receiver *url.URL, typePrefix string) string {
 	eventType, _ := json.Marshal(typePrefix + "message.user") // Encoding a string cannot fail.
 	beforeID := `{"specversion":"1.0","id":"`
 	afterID := `","source":"/me","type":` + string(eventType) + `,"data":{"bot":"demo","channel":"web","chat":"c1","user":"me"}}`
-	// The time serves as the ID, so that a repeated command is not dropped as a duplicate.
-	body := cli.ShellQuote(beforeID) + "$(date +%s)" + cli.ShellQuote(afterID)
+	// The ID is random, so that a repeated command is not dropped as a duplicate.
+	body := cli.ShellQuote(beforeID) + "$(head -c 12 /dev/urandom | base64)" + cli.ShellQuote(afterID)
 	return "curl -s " + cli.ShellQuote(target.String()) + " -d " + body
 }

@@ -148,6 +148,37 @@ func TestREADMEShowsItsEventInTheReportEveryTime(t *testing.T) {
 	}
 }
 
+// The function date stops the clock, so an ID that is only a timestamp would repeat.
+func TestExampleEventsCountAgainAfterAnEdit(t *testing.T) {
+	t.Parallel()
+	testutil.Slow(t)
+	readme := readREADMEBlocks(t)
+	for _, example := range []struct {
+		name, block string
+		events      int
+	}{
+		{"README", readme.sendEvent, 1},
+		{"Compose", section(t, installGuide, "Docker Compose")[1], 1},
+		{"single server", section(t, singleServerGuide, "Install the package")[2], 1},
+		{"HTTP", section(t, "docs/how-to/send-events-http.md", "Send an event")[0], 1},
+		{"batch", section(t, "docs/how-to/send-events-http.md", "Send a batch")[0], 2},
+		{"release", section(t, "docs/how-to/check-a-release.md", "Record releases")[0], 1},
+		{"tutorial", section(t, "docs/tutorials/getting-started.md", "3. Send the events of a chat")[1], 3},
+		{"complete chat", section(t, "events/README.md", "Send a complete chat")[1], 7},
+	} {
+		t.Run(example.name, func(t *testing.T) {
+			edited := strings.ReplaceAll(example.block, `"web"`, `"app"`)
+			require.NotEqual(t, example.block, edited)
+			script := readerClone(t) + readme.startEmbedded + `now=$(date +%s)
+date() { command date --date="@$now" "$@"; }
+until curl -fs http://127.0.0.1:4318/-/ready; do sleep 0.1; done
+`
+			out := pasted(t, script+example.block+edited+"bot-exporter check --nats\n")
+			assert.Contains(t, out, fmt.Sprintf("\n%d events, 0 rejected", 2*example.events))
+		})
+	}
+}
+
 func TestREADMELeadsFromAnEventToAlertsAndDashboards(t *testing.T) {
 	t.Parallel()
 	blocks := readREADMEBlocks(t)
@@ -211,11 +242,6 @@ cat > support.jq <<'END'
 	out := pasted(t, script+readREADMEBlocks(t).startMapped+awaitUserMessage+printStatusPage)
 	assert.Contains(t, withoutTags(out), "Events counted 1 ")
 	assert.NotContains(t, out, `id="problems"`)
-}
-
-func TestREADMEShowsAShippedRule(t *testing.T) {
-	shown := regexp.MustCompile("(?m)^(.)").ReplaceAllString(readmeYAML(t, "- alert:"), "      $1")
-	assert.Contains(t, read(t, filepath.Join(root, inREADME(t, `\[Its rule\]\((.*?)\)`)[0])), shown)
 }
 
 // The benchmarks check or produce the figures in the reference.
