@@ -181,8 +181,8 @@ overrides: [{bot: "a & b", channel: web, alerts: {BotCSATLow: {below: 2, severit
 	}
 }
 
-// The alert reference and thresholds.yml each describe every alert once. The reference also lists
-// its default conditions, and thresholds.yml explains each setting.
+// The alert reference lists every alert's runbook and default conditions. thresholds.yml describes
+// every alert once, and explains each setting.
 func TestAlertsAndSettingsAreDocumented(t *testing.T) {
 	files, err := defaultFiles()
 	require.NoError(t, err)
@@ -195,7 +195,6 @@ func TestAlertsAndSettingsAreDocumented(t *testing.T) {
 	settings, page := string(files[thresholdsFile]), alertReference(t)
 	for key, list := range byKey {
 		first := list[0]
-		require.Equal(t, 1, strings.Count(page, "\n"+first.Meaning+"\n"), key)
 		require.Contains(t, page, fmt.Sprintf("(../../runbooks/%s.md)", first.Name))
 		for _, a := range list {
 			require.Contains(t, page, fmt.Sprintf("| %s | %s | Fires if %s. |", a.Severity, a.For, a.Threshold), key)

@@ -83,7 +83,11 @@ func Generate(cfg Config) (map[string][]byte, error) {
 	}
 	// The optional groups come last, because the Helm chart and the guides omit them by cutting off the end of the
 	// PrometheusRule. Their file is written even if it is empty, so that it replaces an older copy.
-	add("recorded", optionalGroups(cfg, list))
+	optional := optionalGroups(cfg, list)
+	if err := describeRecords(optional); err != nil {
+		return nil, fmt.Errorf("failed to describe the recording rules: %w", err)
+	}
+	add("recorded", optional)
 	if err := w.writeOperatorFile(cfg, all); err != nil {
 		return nil, fmt.Errorf("failed to generate %s: %w", operatorFile, err)
 	}

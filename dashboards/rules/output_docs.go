@@ -3,7 +3,7 @@ package rules
 import (
 	"bytes"
 	"cmp"
-	_ "embed" // for readme.tmpl
+	_ "embed" // for go:embed
 	"maps"
 	"reflect"
 	"slices"
@@ -16,6 +16,27 @@ import (
 
 //go:embed readme.tmpl
 var readmeText string
+
+//go:embed record_descriptions.yml
+var recordDescriptions []byte
+
+// describeRecords adds a comment to the first recording rule of each metric.
+func describeRecords(groups []group) error {
+	var unused map[string]string
+	if err := yaml.Unmarshal(recordDescriptions, &unused); err != nil {
+		return err
+	}
+	for _, g := range groups {
+		for i, r := range g.Rules {
+			if !strings.HasSuffix(r.Record, ":new") {
+				name := strings.Split(r.Record, ":")[1]
+				g.Rules[i].comment = unused[name]
+				delete(unused, name)
+			}
+		}
+	}
+	return nil
+}
 
 // readme renders the README, which explains how to load the rules and route their notifications.
 func readme(cfg Config) (*bytes.Buffer, error) {

@@ -1340,10 +1340,13 @@ spec:
     - name: bot-handover.rules
       interval: 1m
       rules:
+        # Chats with a handover request.
         - record: job_bot_channel:bot_handover_chats:increase1h
           expr: sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
+        # Chats started.
         - record: job_bot_channel:bot_chats_started:increase1h
           expr: sum by (job, bot, channel) (increase(bot_chats_started_total[1h]))
+        # Chat handover rate.
         - record: job_bot_channel:bot_handover_chats_per_chats_started:ratio1h
           expr: job_bot_channel:bot_handover_chats:increase1h / (job_bot_channel:bot_chats_started:increase1h > 0)
         - record: job_bot_channel:bot_handover_chats:increase6h
@@ -1356,12 +1359,15 @@ spec:
           expr: (job_bot_channel:bot_handover_chats:increase1h + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel:bot_handover_chats:increase1h * (1 - job_bot_channel:bot_handover_chats:increase1h / (job_bot_channel:bot_chats_started:increase1h > 0)), 0) + 0.9604)) / (job_bot_channel:bot_chats_started:increase1h + 3.8416)
         - record: job_bot_channel:bot_handover_chats_per_chats_started:ratio_lower6h
           expr: (job_bot_channel:bot_handover_chats:increase6h + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel:bot_handover_chats:increase6h * (1 - job_bot_channel:bot_handover_chats:increase6h / (job_bot_channel:bot_chats_started:increase6h > 0)), 0) + 0.9604)) / (job_bot_channel:bot_chats_started:increase6h + 3.8416)
+        # Missed handovers (the chat closed before a human agent joined).
         - record: job_bot_channel:bot_handover_unanswered:increase1h
           expr: sum by (job, bot, channel) (increase(bot_handover_unanswered_total[1h]))
+        # Handover requests that were either accepted or missed.
         - record: job_bot_channel:bot_handover_requests_takeover:increase1h
           expr: |-
             sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[1h]))
             + sum by (job, bot, channel) (increase(bot_handover_unanswered_total[1h]))
+        # Missed handover rate.
         - record: job_bot_channel:bot_handover_unanswered_per_handover_requests_takeover:ratio1h
           expr: job_bot_channel:bot_handover_unanswered:increase1h / (job_bot_channel:bot_handover_requests_takeover:increase1h > 0)
         - record: job_bot_channel:bot_handover_unanswered:increase6h
@@ -1374,21 +1380,27 @@ spec:
           expr: job_bot_channel:bot_handover_unanswered:increase6h / (job_bot_channel:bot_handover_requests_takeover:increase6h > 0)
         - record: job_bot_channel:bot_handover_unanswered_per_handover_requests_takeover:ratio_lower6h
           expr: (job_bot_channel:bot_handover_unanswered:increase6h + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel:bot_handover_unanswered:increase6h * (1 - job_bot_channel:bot_handover_unanswered:increase6h / (job_bot_channel:bot_handover_requests_takeover:increase6h > 0)), 0) + 0.9604)) / (job_bot_channel:bot_handover_requests_takeover:increase6h + 3.8416)
+        # Handover requests that a human agent accepted.
         - record: job_bot_channel:bot_handover_wait_seconds_count:increase1h
           expr: sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[1h]))
         - record: job_bot_channel:bot_handover_wait_seconds_count:increase6h
           expr: sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[6h]))
+        # Distinct users who asked for a human agent, in the rolling window given by the `window` label.
         - record: job_bot_channel_window:bot_handover_users_active:sum
           expr: sum by (job, bot, channel, window) (bot_handover_users_active)
+        # Fraction of active users who asked for a human agent.
         - record: job_bot_channel_window:bot_handover_users_active_per_users_active:ratio
           expr: job_bot_channel_window:bot_handover_users_active:sum / (job_bot_channel_window:bot_users_active:sum > 0)
     - name: bot-handover.rules.2
       interval: 1m
       rules:
+        # Histogram buckets of the handover wait time.
         - record: job_bot_channel_le:bot_handover_wait_seconds_bucket:increase1h
           expr: sum by (job, bot, channel, le) (increase(bot_handover_wait_seconds_bucket[1h]))
+        # Handover wait time, in seconds.
         - record: job_bot_channel:bot_handover_wait_seconds:p90_1h
           expr: histogram_quantile(0.9, job_bot_channel_le:bot_handover_wait_seconds_bucket:increase1h)
+        # Longest current wait for a human agent, in seconds.
         - record: job_bot_channel:bot_handover_oldest_wait_seconds:max
           expr: max by (job, bot, channel) (bot_handover_oldest_wait_seconds)
     - name: bot-handover.rules.slow
@@ -1431,10 +1443,13 @@ spec:
       rules:
         - record: job_bot_channel:bot_chats_started:increase5m
           expr: sum by (job, bot, channel) (increase(bot_chats_started_total[5m]))
+        # Fallbacks (messages that the bot sends when it does not understand the user).
         - record: job_bot_channel:bot_fallbacks:increase1h
           expr: sum by (job, bot, channel) (increase(bot_fallbacks_total[1h]))
+        # Bot messages.
         - record: job_bot_channel:bot_messages_bot:increase1h
           expr: sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h]))
+        # Fallback rate.
         - record: job_bot_channel:bot_fallbacks_per_messages_bot:ratio1h
           expr: job_bot_channel:bot_fallbacks:increase1h / (job_bot_channel:bot_messages_bot:increase1h > 0)
         - record: job_bot_channel:bot_fallbacks:increase6h
@@ -1448,10 +1463,13 @@ spec:
     - name: bot-chats.rules.2
       interval: 1m
       rules:
+        # Abandoned chats.
         - record: job_bot_channel:bot_chats_outcome_abandoned:increase1h
           expr: sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[1h]))
+        # Closed chats with any outcome except unengaged.
         - record: job_bot_channel:bot_chats_outcome_engaged:increase1h
           expr: sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[1h]))
+        # Abandonment rate.
         - record: job_bot_channel:bot_chats_outcome_abandoned_per_chats_outcome_engaged:ratio1h
           expr: job_bot_channel:bot_chats_outcome_abandoned:increase1h / (job_bot_channel:bot_chats_outcome_engaged:increase1h > 0)
         - record: job_bot_channel:bot_chats_outcome_abandoned:increase6h
@@ -1462,16 +1480,20 @@ spec:
           expr: job_bot_channel:bot_chats_outcome_abandoned:increase6h / (job_bot_channel:bot_chats_outcome_engaged:increase6h > 0)
         - record: job_bot_channel:bot_chats_outcome_abandoned_per_chats_outcome_engaged:ratio_lower6h
           expr: (job_bot_channel:bot_chats_outcome_abandoned:increase6h + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel:bot_chats_outcome_abandoned:increase6h * (1 - job_bot_channel:bot_chats_outcome_abandoned:increase6h / (job_bot_channel:bot_chats_outcome_engaged:increase6h > 0)), 0) + 0.9604)) / (job_bot_channel:bot_chats_outcome_engaged:increase6h + 3.8416)
+        # Contained, resolved and transferred chats.
         - record: job_bot_channel:bot_chats_outcome_contained_or_resolved_or_transferred:increase1h
           expr: sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome=~"contained|resolved|transferred"}[1h]))
+        # Containment rate.
         - record: job_bot_channel:bot_chats_outcome_contained_or_resolved_or_transferred_per_chats_outcome_engaged:ratio1h
           expr: job_bot_channel:bot_chats_outcome_contained_or_resolved_or_transferred:increase1h / (job_bot_channel:bot_chats_outcome_engaged:increase1h > 0)
         - record: job_bot_channel:bot_chats_outcome_contained_or_resolved_or_transferred:increase6h
           expr: sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome=~"contained|resolved|transferred"}[6h]))
         - record: job_bot_channel:bot_chats_outcome_contained_or_resolved_or_transferred_per_chats_outcome_engaged:ratio6h
           expr: job_bot_channel:bot_chats_outcome_contained_or_resolved_or_transferred:increase6h / (job_bot_channel:bot_chats_outcome_engaged:increase6h > 0)
+        # Contained and resolved chats.
         - record: job_bot_channel:bot_chats_outcome_contained_or_resolved:increase1h
           expr: sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome=~"contained|resolved"}[1h]))
+        # Containment rate, without counting transferred chats as contained.
         - record: job_bot_channel:bot_chats_outcome_contained_or_resolved_per_chats_outcome_engaged:ratio1h
           expr: job_bot_channel:bot_chats_outcome_contained_or_resolved:increase1h / (job_bot_channel:bot_chats_outcome_engaged:increase1h > 0)
         - record: job_bot_channel:bot_chats_outcome_contained_or_resolved:increase6h
@@ -1524,6 +1546,7 @@ spec:
     - name: bot-messages.rules
       interval: 1m
       rules:
+        # User messages.
         - record: job_bot_channel:bot_messages_user:increase5m
           expr: sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[5m]))
         - record: job_bot_channel:bot_messages_user:increase1h
@@ -1532,6 +1555,7 @@ spec:
           expr: sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h]))
         - record: job_bot_channel:bot_messages_bot:increase5m
           expr: sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[5m]))
+        # Human agent messages.
         - record: job_bot_channel:bot_messages_operator:increase5m
           expr: sum by (job, bot, channel) (increase(bot_messages_total{sender="operator"}[5m]))
         - record: job_bot_channel:bot_messages_operator:increase1h
@@ -1549,6 +1573,7 @@ spec:
           expr: sum by (job, bot, channel) (increase(bot_messages_total{sender="operator"}[1d]))
         - record: job_bot_channel:bot_messages_operator:increase7d
           expr: sum_over_time(job_bot_channel:bot_messages_operator:increase1h[7d:1h])
+        # User messages per active user.
         - record: job_bot_channel:bot_messages_user_per_users_active:ratio1d
           expr: job_bot_channel:bot_messages_user:increase1d / (sum by (job, bot, channel) (bot_users_active{window="1d"}) > 0)
         - record: job_bot_channel:bot_messages_user_per_users_active:ratio7d
@@ -1556,39 +1581,50 @@ spec:
     - name: bot-engagement.rules
       interval: 1m
       rules:
+        # Distinct active users, in the rolling window given by the `window` label.
         - record: job_bot_channel_window:bot_users_active:sum
           expr: sum by (job, bot, channel, window) (bot_users_active)
+        # Returning users, in the rolling window given by the `window` label.
         - record: job_bot_channel_window:bot_users_cohort_returning:sum
           expr: sum by (job, bot, channel, window) (bot_users_cohort{cohort="returning"})
+        # Fraction of active users who are returning users.
         - record: job_bot_channel_window:bot_users_cohort_returning_per_users_active:ratio
           expr: job_bot_channel_window:bot_users_cohort_returning:sum / (job_bot_channel_window:bot_users_active:sum > 0)
+        # New users, in the rolling window given by the `window` label.
         - record: job_bot_channel_window:bot_users_cohort_new:sum
           expr: sum by (job, bot, channel, window) (bot_users_cohort{cohort="new"})
+        # New user rate.
         - record: job_bot_channel_window:bot_users_cohort_new_per_users_active:ratio
           expr: job_bot_channel_window:bot_users_cohort_new:sum / (job_bot_channel_window:bot_users_active:sum > 0)
     - name: bot-feedback.rules
       interval: 1m
       rules:
+        # Responses whose first feedback rating was negative.
         - record: job_bot_channel:bot_feedback_negative:increase1h
           expr: sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[1h]))
         - record: job_bot_channel:bot_feedback_negative:increase6h
           expr: sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[6h]))
+        # Feedback ratings that users changed to negative.
         - record: job_bot_channel:bot_feedback_changes_to_negative:increase1h
           expr: sum by (job, bot, channel) (increase(bot_feedback_changes_total{to="negative"}[1h]))
         - record: job_bot_channel:bot_feedback_changes_to_negative:increase6h
           expr: sum by (job, bot, channel) (increase(bot_feedback_changes_total{to="negative"}[6h]))
+        # Negative feedback ratings that users changed or withdrew.
         - record: job_bot_channel:bot_feedback_changes_from_negative:increase1h
           expr: sum by (job, bot, channel) (increase(bot_feedback_changes_total{from="negative"}[1h]))
         - record: job_bot_channel:bot_feedback_changes_from_negative:increase6h
           expr: sum by (job, bot, channel) (increase(bot_feedback_changes_total{from="negative"}[6h]))
+        # Responses whose first feedback rating was positive.
         - record: job_bot_channel:bot_feedback_positive:increase1h
           expr: sum by (job, bot, channel) (increase(bot_feedback_total{rating="positive"}[1h]))
         - record: job_bot_channel:bot_feedback_positive:increase6h
           expr: sum by (job, bot, channel) (increase(bot_feedback_total{rating="positive"}[6h]))
+        # Feedback ratings that users changed to positive.
         - record: job_bot_channel:bot_feedback_changes_to_positive:increase1h
           expr: sum by (job, bot, channel) (increase(bot_feedback_changes_total{to="positive"}[1h]))
         - record: job_bot_channel:bot_feedback_changes_to_positive:increase6h
           expr: sum by (job, bot, channel) (increase(bot_feedback_changes_total{to="positive"}[6h]))
+        # Positive feedback ratings that users changed or withdrew.
         - record: job_bot_channel:bot_feedback_changes_from_positive:increase1h
           expr: sum by (job, bot, channel) (increase(bot_feedback_changes_total{from="positive"}[1h]))
         - record: job_bot_channel:bot_feedback_changes_from_positive:increase6h
@@ -1596,10 +1632,13 @@ spec:
     - name: bot-feedback.rules.2
       interval: 1m
       rules:
+        # Negative feedback ratings, adjusted for ratings that users changed.
         - record: job_bot_channel:bot_feedback_standing_negative:increase1h
           expr: sum by (job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[1h]))
+        # Positive and negative feedback ratings, adjusted for ratings that users changed.
         - record: job_bot_channel:bot_feedback_standing_rated:increase1h
           expr: sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1h]))
+        # Negative feedback rate.
         - record: job_bot_channel:bot_feedback_standing_negative_per_feedback_standing_rated:ratio1h
           expr: job_bot_channel:bot_feedback_standing_negative:increase1h / (job_bot_channel:bot_feedback_standing_rated:increase1h > 0)
         - record: job_bot_channel:bot_feedback_standing_negative:increase6h
@@ -1608,8 +1647,10 @@ spec:
           expr: sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[6h]))
         - record: job_bot_channel:bot_feedback_standing_negative_per_feedback_standing_rated:ratio6h
           expr: job_bot_channel:bot_feedback_standing_negative:increase6h / (job_bot_channel:bot_feedback_standing_rated:increase6h > 0)
+        # Positive feedback ratings, adjusted for ratings that users changed.
         - record: job_bot_channel:bot_feedback_standing_positive:increase1h
           expr: sum by (job, bot, channel) (delta(bot_feedback_ratings{rating="positive"}[1h]))
+        # Positive feedback rate.
         - record: job_bot_channel:bot_feedback_standing_positive_per_feedback_standing_rated:ratio1h
           expr: job_bot_channel:bot_feedback_standing_positive:increase1h / (job_bot_channel:bot_feedback_standing_rated:increase1h > 0)
         - record: job_bot_channel:bot_feedback_standing_positive:increase6h
@@ -1671,10 +1712,13 @@ spec:
     - name: bot-satisfaction.rules
       interval: 1m
       rules:
+        # Chats with a CSAT rating.
         - record: job_bot_channel:bot_csat_score_count:increase1h
           expr: sum by (job, bot, channel) (increase(bot_csat_score_count[1h]))
+        # Satisfaction surveys shown.
         - record: job_bot_channel:bot_csat_offered:increase1h
           expr: sum by (job, bot, channel) (increase(bot_csat_offered_total[1h]))
+        # Survey response rate.
         - record: job_bot_channel:bot_csat_score_count_per_csat_offered:ratio1h
           expr: job_bot_channel:bot_csat_score_count:increase1h / (job_bot_channel:bot_csat_offered:increase1h > 0)
         - record: job_bot_channel:bot_csat_score_count:increase6h
@@ -1683,22 +1727,28 @@ spec:
           expr: sum by (job, bot, channel) (increase(bot_csat_offered_total[6h]))
         - record: job_bot_channel:bot_csat_score_count_per_csat_offered:ratio6h
           expr: job_bot_channel:bot_csat_score_count:increase6h / (job_bot_channel:bot_csat_offered:increase6h > 0)
+        # Sum of CSAT ratings, using the first rating in each chat.
         - record: job_bot_channel:bot_csat_score_sum:increase1h
           expr: sum by (job, bot, channel) (increase(bot_csat_score_sum[1h]))
         - record: job_bot_channel:bot_csat_score_sum:increase6h
           expr: sum by (job, bot, channel) (increase(bot_csat_score_sum[6h]))
+        # CSAT ratings that users changed, by old and new rating.
         - record: job_bot_channel_from_to:bot_csat_changes:increase1h
           expr: sum by (job, bot, channel, from, to) (increase(bot_csat_changes_total[1h]))
         - record: job_bot_channel_from_to:bot_csat_changes:increase6h
           expr: sum by (job, bot, channel, from, to) (increase(bot_csat_changes_total[6h]))
+        # Sum of CSAT ratings, adjusted for ratings that users changed.
         - record: job_bot_channel:bot_csat_score_standing_sum:increase1h
           expr: sum by (job, bot, channel) (delta(bot_csat_points[1h]))
         - record: job_bot_channel:bot_csat_score_standing_sum:increase6h
           expr: sum by (job, bot, channel) (delta(bot_csat_points[6h]))
+        # Histogram buckets of the first CSAT rating in each chat.
         - record: job_bot_channel_le:bot_csat_score_bucket:increase1h
           expr: sum by (job, bot, channel, le) (increase(bot_csat_score_bucket[1h]))
+        # CSAT rating, from 1 to 5.
         - record: job_bot_channel:bot_csat_score:mean1h
           expr: job_bot_channel:bot_csat_score_standing_sum:increase1h / (job_bot_channel:bot_csat_score_count:increase1h > 0)
+        # Satisfaction rate (the fraction of CSAT ratings that are 4 or 5).
         - record: job_bot_channel:bot_csat_score_top_two:ratio1h
           expr: sum by (job, bot, channel) (delta(bot_csat_votes{score=~"4|5"}[1h])) / (job_bot_channel:bot_csat_score_count:increase1h > 0)
         - record: job_bot_channel_le:bot_csat_score_bucket:increase6h
@@ -1760,10 +1810,13 @@ spec:
     - name: bot-llm.rules
       interval: 1m
       rules:
+        # LLM calls.
         - record: job_bot_channel:bot_llm_calls:increase15m
           expr: sum by (job, bot, channel) (increase(bot_llm_calls_total[15m]))
+        # Failed LLM calls.
         - record: job_bot_channel:bot_llm_calls_failed:increase15m
           expr: sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m])) or 0 * job_bot_channel:bot_llm_calls:increase15m
+        # LLM error rate.
         - record: job_bot_channel:bot_llm_calls_failed_per_llm_calls:ratio15m
           expr: job_bot_channel:bot_llm_calls_failed:increase15m / (job_bot_channel:bot_llm_calls:increase15m > 0)
         - record: job_bot_channel:bot_llm_calls:increase1h
@@ -1782,14 +1835,18 @@ spec:
           expr: (job_bot_channel:bot_llm_calls_failed:increase15m + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel:bot_llm_calls_failed:increase15m * (1 - job_bot_channel:bot_llm_calls_failed:increase15m / (job_bot_channel:bot_llm_calls:increase15m > 0)), 0) + 0.9604)) / (job_bot_channel:bot_llm_calls:increase15m + 3.8416)
         - record: job_bot_channel:bot_llm_calls_failed_per_llm_calls:ratio_lower6h
           expr: (job_bot_channel:bot_llm_calls_failed:increase6h + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel:bot_llm_calls_failed:increase6h * (1 - job_bot_channel:bot_llm_calls_failed:increase6h / (job_bot_channel:bot_llm_calls:increase6h > 0)), 0) + 0.9604)) / (job_bot_channel:bot_llm_calls:increase6h + 3.8416)
+        # LLM cost, in the currency given by the `currency` label.
         - record: job_bot_channel_currency:bot_llm_cost:increase1h
           expr: sum by (job, bot, channel, currency) (increase(bot_llm_cost_total[1h]))
         - record: job_bot_channel_currency:bot_llm_cost:increase6h
           expr: sum by (job, bot, channel, currency) (increase(bot_llm_cost_total[6h]))
+        # LLM calls with a known duration.
         - record: job_bot_channel:bot_llm_duration_seconds_count:increase1h
           expr: sum by (job, bot, channel) (increase(bot_llm_duration_seconds_count[1h]))
+        # Histogram buckets of the LLM call duration.
         - record: job_bot_channel_le:bot_llm_duration_seconds_bucket:increase1h
           expr: sum by (job, bot, channel, le) (increase(bot_llm_duration_seconds_bucket[1h]))
+        # LLM call duration, in seconds.
         - record: job_bot_channel:bot_llm_duration_seconds:p95_1h
           expr: histogram_quantile(0.95, job_bot_channel_le:bot_llm_duration_seconds_bucket:increase1h)
     - name: bot-llm.rules.slow
@@ -1816,10 +1873,13 @@ spec:
     - name: bot-tools.rules
       interval: 1m
       rules:
+        # Tool calls.
         - record: job_bot_channel:bot_tool_calls:increase1h
           expr: sum by (job, bot, channel) (increase(bot_tool_calls_total[1h]))
+        # Failed tool calls.
         - record: job_bot_channel:bot_tool_calls_failed:increase1h
           expr: sum by (job, bot, channel) (increase(bot_tool_calls_total{error!=""}[1h])) or 0 * job_bot_channel:bot_tool_calls:increase1h
+        # Tool error rate.
         - record: job_bot_channel:bot_tool_calls_failed_per_tool_calls:ratio1h
           expr: job_bot_channel:bot_tool_calls_failed:increase1h / (job_bot_channel:bot_tool_calls:increase1h > 0)
         - record: job_bot_channel:bot_tool_calls:increase6h
@@ -1854,10 +1914,13 @@ spec:
     - name: bot-quality.rules
       interval: 1m
       rules:
+        # Guardrail checks.
         - record: job_bot_channel:bot_guardrail_checks:increase1h
           expr: sum by (job, bot, channel) (increase(bot_guardrail_checks_total[1h]))
+        # Guardrail checks that blocked a message.
         - record: job_bot_channel:bot_guardrail_checks_blocked:increase1h
           expr: sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h])) or 0 * job_bot_channel:bot_guardrail_checks:increase1h
+        # Guardrail block rate.
         - record: job_bot_channel:bot_guardrail_checks_blocked_per_guardrail_checks:ratio1h
           expr: job_bot_channel:bot_guardrail_checks_blocked:increase1h / (job_bot_channel:bot_guardrail_checks:increase1h > 0)
         - record: job_bot_channel:bot_guardrail_checks:increase6h
@@ -1868,10 +1931,13 @@ spec:
           expr: job_bot_channel:bot_guardrail_checks_blocked:increase6h / (job_bot_channel:bot_guardrail_checks:increase6h > 0)
         - record: job_bot_channel:bot_guardrail_checks_blocked_per_guardrail_checks:ratio_lower1h
           expr: (job_bot_channel:bot_guardrail_checks_blocked:increase1h + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel:bot_guardrail_checks_blocked:increase1h * (1 - job_bot_channel:bot_guardrail_checks_blocked:increase1h / (job_bot_channel:bot_guardrail_checks:increase1h > 0)), 0) + 0.9604)) / (job_bot_channel:bot_guardrail_checks:increase1h + 3.8416)
+        # Sum of evaluation scores.
         - record: job_bot_channel_evaluator:bot_evaluation_score_sum:increase1h
           expr: sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1h]))
+        # Evaluations with a score.
         - record: job_bot_channel_evaluator:bot_evaluation_score_count:increase1h
           expr: sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1h]))
+        # Evaluation score, from 0 to 1.
         - record: job_bot_channel_evaluator:bot_evaluation_score:mean1h
           expr: job_bot_channel_evaluator:bot_evaluation_score_sum:increase1h / (job_bot_channel_evaluator:bot_evaluation_score_count:increase1h > 0)
         - record: job_bot_channel_evaluator:bot_evaluation_score_sum:increase6h
@@ -1912,20 +1978,24 @@ spec:
     - name: bot-stream.rules
       interval: 1m
       rules:
+        # Events counted.
         - record: job:bot_events:increase5m
           expr: sum by (job) (increase(bot_events_total[5m]))
         - record: job:bot_events:increase1h
           expr: sum by (job) (increase(bot_events_total[1h]))
         - record: job:bot_events:increase6h
           expr: sum by (job) (increase(bot_events_total[6h]))
+        # Rejected messages.
         - record: job:bot_events_rejected:increase5m
           expr: sum by (job) (increase(bot_events_rejected_total[5m]))
         - record: job:bot_events_rejected:increase1h
           expr: sum by (job) (increase(bot_events_rejected_total[1h]))
         - record: job:bot_events_rejected:increase6h
           expr: sum by (job) (increase(bot_events_rejected_total[6h]))
+        # Counted events plus rejected messages.
         - record: job:bot_events_judged:increase1h
           expr: sum by (job) (increase(bot_events_total[1h])) + sum by (job) (increase(bot_events_rejected_total[1h]))
+        # Rejection rate.
         - record: job:bot_events_rejected_per_events_judged:ratio1h
           expr: job:bot_events_rejected:increase1h / (job:bot_events_judged:increase1h > 0)
         - record: job:bot_events_judged:increase6h
@@ -1934,12 +2004,16 @@ spec:
           expr: job:bot_events_rejected:increase6h / (job:bot_events_judged:increase6h > 0)
         - record: job:bot_events_rejected_per_events_judged:ratio_lower1h
           expr: (job:bot_events_rejected:increase1h + 1.9208 - 1.96 * sqrt(clamp_min(job:bot_events_rejected:increase1h * (1 - job:bot_events_rejected:increase1h / (job:bot_events_judged:increase1h > 0)), 0) + 0.9604)) / (job:bot_events_judged:increase1h + 3.8416)
+        # Events with a measured delay.
         - record: job_bot_channel:bot_event_delay_seconds_count:increase15m
           expr: sum by (job, bot, channel) (increase(bot_event_delay_seconds_count[15m]))
+        # Histogram buckets of the event delay.
         - record: job_bot_channel_le:bot_event_delay_seconds_bucket:increase15m
           expr: sum by (job, bot, channel, le) (increase(bot_event_delay_seconds_bucket[15m]))
+        # Delay between an event and its arrival in the stream, in seconds.
         - record: job_bot_channel:bot_event_delay_seconds:p90_15m
           expr: histogram_quantile(0.9, job_bot_channel_le:bot_event_delay_seconds_bucket:increase15m)
+        # Messages that the stream deleted before the exporter read them.
         - record: job:bot_events_lost:increase1h
           expr: sum by (job) (increase(bot_events_lost_total[1h]))
     - name: bot-stream.rules.slow
@@ -1961,5 +2035,6 @@ spec:
           expr: sum_over_time(job:bot_events_judged:increase1h[7d:1h])
         - record: job:bot_events_rejected_per_events_judged:ratio7d
           expr: job:bot_events_rejected:increase7d / (job:bot_events_judged:increase7d > 0)
+        # Metric updates that were counted as `__other__` because of a cardinality limit.
         - record: job_metric_label:bot_label_overflow:increase1d
           expr: sum by (job, metric, label) (increase(bot_label_overflow_total[1d]))

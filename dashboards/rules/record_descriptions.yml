@@ -1,6 +1,4 @@
-# Descriptions of the recorded series for deploy/docs/reference/alerts.md, keyed by the middle part of the name.
-bot_exporter_ready: "1 if every partition of the job has a ready exporter, and 0 otherwise. Covers only the exporters that are scraped."
-bot_exporter_lag_messages: "Unprocessed messages in the partition that is furthest behind, using its most up-to-date replica."
+# Comments for the optional recording rules, keyed by the middle part of the series' name.
 bot_handover_chats: "Chats with a handover request."
 bot_chats_started: "Chats started."
 bot_handover_chats_per_chats_started: "Chat handover rate."
@@ -58,8 +56,6 @@ bot_llm_cost: "LLM cost, in the currency given by the `currency` label."
 bot_llm_duration_seconds_count: "LLM calls with a known duration."
 bot_llm_duration_seconds_bucket: "Histogram buckets of the LLM call duration."
 bot_llm_duration_seconds: "LLM call duration, in seconds."
-bot_llm_month_cost: "Monthly LLM cost of a [budget](../how-to/llm-costs.md#set-a-budget): the amount (`limit`), the cost so far (`sum`) or the forecast. Recorded only if you configure budgets."
-bot_llm_unpriced_calls: "Fraction of a budget's LLM calls that have no price. Recorded only if you configure budgets."
 bot_tool_calls: "Tool calls."
 bot_tool_calls_failed: "Failed tool calls."
 bot_tool_calls_failed_per_tool_calls: "Tool error rate."
