@@ -13,15 +13,23 @@ import (
 // heading, followed by the metric's label values and buckets.
 func Metrics() string { return metricSections(allModules()) }
 
+// manyLabels is the length from which a list of labels appears only once in each module.
+const manyLabels = 4
+
 func metricSections(modules []*collectors.Module) string {
 	var b strings.Builder
 	for _, m := range modules {
 		fmt.Fprintf(&b, "## %s\n\n", m.Title)
+		firstWith := map[string]string{} // metric names by their list of labels
 		for _, d := range m.Defs {
 			help := strings.ReplaceAll(d.Help, metric.Other, "`"+metric.Other+"`") // Markdown would render it in bold
 			fmt.Fprintf(&b, "### `%s`\n\n%s\n\n* Type: %s\n", d.Name, help, d.Type)
-			if len(d.Labels) > 0 {
-				fmt.Fprintf(&b, "* Labels: %s\n", describeLabels(d.Labels))
+			labels := describeLabels(d.Labels)
+			if first := firstWith[labels]; first != "" && len(d.Labels) >= manyLabels {
+				fmt.Fprintf(&b, "* Labels: same as [`%s`](#%[1]s)\n", first)
+			} else if labels != "" {
+				fmt.Fprintf(&b, "* Labels: %s\n", labels)
+				firstWith[labels] = d.Name
 			}
 			if len(d.Buckets) > 0 {
 				fmt.Fprintf(&b, "* Buckets: %s\n", formatBuckets(d.Buckets))

@@ -8,7 +8,7 @@ import (
 
 // Markdown returns the program's section of the command-line reference.
 func (m *Manual) Markdown() string {
-	var w markdownWriter
+	w := markdownWriter{described: map[string]tableRow{}}
 	name := m.App.Name
 	fmt.Fprintf(&w, "## %s\n\n%s\n\n| Command | Description |\n| --- | --- |\n", name, markdown(m.App.Help))
 	for _, c := range m.allCommands() {
@@ -20,6 +20,7 @@ func (m *Manual) Markdown() string {
 		fmt.Fprintf(&w, "\n### %s of %s\n\n%s\n", s.Title, name, markdown(s.Text))
 	}
 	for _, c := range m.allCommands() {
+		w.command = m.link(c.FullCommand)
 		fmt.Fprintf(&w, "\n### %s %s\n\nUsage: `%[1]s %[3]s`\n\n%s\n\nExamples:\n\n", name, c.FullCommand, c.synopsis(), markdown(c.Help))
 		for _, e := range c.examples {
 			fmt.Fprintf(&w, "* %s `%s`\n", markdown(strings.TrimSuffix(e.Description, ".")+":"), e.Line)
@@ -45,7 +46,13 @@ func (m *Manual) link(command string) string {
 }
 
 // markdownWriter formats the tables of the command-line reference.
-type markdownWriter struct{ strings.Builder }
+type markdownWriter struct {
+	strings.Builder
+	command   string              // link to the command that is being written
+	described map[string]tableRow // the first row of each flag or argument
+}
+
+type tableRow struct{ command, text string }
 
 func (w *markdownWriter) flags(list []flag) {
 	if len(list) > 0 {
@@ -56,9 +63,17 @@ func (w *markdownWriter) flags(list []flag) {
 	}
 }
 
+// row describes a flag or an argument. If the text starts with the description in an earlier command, a link replaces that part.
 func (w *markdownWriter) row(term, text string) {
+	text = markdown(text)
+	first, found := w.described[term]
+	if !found {
+		w.described[term] = tableRow{w.command, text}
+	} else if rest, repeats := strings.CutPrefix(text, first.text); repeats {
+		text = "Same as for " + first.command + "." + rest
+	}
 	cell := strings.NewReplacer("|", `\|`, "\n", " ")
-	fmt.Fprintf(w, "| `%s` | %s |\n", cell.Replace(term), cell.Replace(markdown(text)))
+	fmt.Fprintf(w, "| `%s` | %s |\n", cell.Replace(term), cell.Replace(text))
 }
 
 // codeWord matches flags, URLs, and words with characters that have a meaning in Markdown. Trailing
