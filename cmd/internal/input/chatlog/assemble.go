@@ -27,7 +27,8 @@ type assembler struct {
 	usePositions bool
 	hasUsers     bool
 	lacksIDs     bool
-	direction    int // see orderDetector.direction
+	marksIDs     bool // see markTally.belongsToIDs
+	direction    int  // see orderDetector.direction
 
 	key      int64
 	rows     []entry
@@ -136,6 +137,10 @@ func (a *assembler) assemble(rows []entry) error {
 	inherit(a.messages, func(e *entry) *string { return &e.user }, anonymous)
 	a.applyDelays()
 	chats := splitChats(a.messages, timeouts)
+	if a.marksIDs && repeatsHandover(a.messages) {
+		narrowHandover(chats)
+		chats = splitChats(a.messages, timeouts)
+	}
 	if repeatsScore(a.messages, len(chats)) {
 		chats = [][]entry{a.messages}
 	}

@@ -99,7 +99,7 @@ func fill(ctx context.Context, log *Log, s *scanner, o Options) error {
 	}
 	a := &assembler{
 		log: log, options: o, pairs: s.allRoles == nil, hasUsers: s.filled[colUser], lacksIDs: s.lacksIDs() && !c.filesAreChats,
-		timeouts: o.Session.TimeoutsByChannel(), direction: c.order.direction(s.nested),
+		timeouts: o.Session.TimeoutsByChannel(), direction: c.order.direction(s.nested), marksIDs: c.handoverMarks.belongsToIDs(),
 		reversed: c.order.reversed(s.nested), usePositions: c.order.positionsAgree(s.column(colPosition) == nil),
 	}
 	if err := c.byChat.Each(func(key spool.Key, record []byte) error { return cmp.Or(ctx.Err(), a.add(key, record)) }); err != nil {

@@ -17,6 +17,7 @@ type converter struct {
 	summary       *Summary
 	ratings, csat chosenScale
 	order         orderDetector
+	handoverMarks markTally
 	byChat        spool.Sorter
 	keepInternal  bool // internal rows count as messages, because the table has no others
 	filesAreChats bool // see findChatFiles
@@ -72,7 +73,7 @@ func newConverter(s *scanner, summary *Summary) (*converter, error) {
 				display(s.column(colAnswerTime).name), err)
 		}
 	}
-	c := &converter{scanner: s, summary: summary, lost: map[string]int{}, anyHandover: s.starMarksHandovers()}
+	c := &converter{scanner: s, summary: summary, lost: map[string]int{}, handoverMarks: markTally{}, anyHandover: s.starMarksHandovers()}
 	s.filled[colHandover] = s.filled[colHandover] || c.anyHandover
 	if err := c.chooseScales(); err != nil {
 		return nil, err
@@ -205,6 +206,7 @@ func (c *converter) countUsed(chat int64, e *entry) {
 		c.usedSample = append(c.usedSample, c.sample[c.convertedRows-1])
 	}
 	c.order.observe(chat, e)
+	c.handoverMarks.observe(chat, e)
 	if !e.is(hasAnswer) {
 		c.withoutAnswer++
 	}

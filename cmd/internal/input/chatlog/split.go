@@ -88,9 +88,8 @@ func (s *splitter) placeHandover(chat []entry) bool {
 		return false // a notification only repeats the mark of a neighboring chat, and a request would make it count as a chat
 	}
 	at := slices.IndexFunc(chat, marksHandover)
-	marksWholeChat := !slices.ContainsFunc(chat, func(m entry) bool { return !marksHandover(m) })
 	isMarkedLater := at < 0 && hasUser && s.startsWithMarkedReply(later)
-	if marksWholeChat || isMarkedLater {
+	if allMarked(chat) || isMarkedLater {
 		at = len(chat) - 1 // the marks do not say when the handover was requested
 	}
 	if operator := slices.IndexFunc(chat, byOperator); operator >= 0 {
@@ -118,3 +117,7 @@ func byUser(m entry) bool { return m.role == roleUser }
 func byOperator(m entry) bool { return m.role == roleOperator }
 
 func marksHandover(m entry) bool { return m.is(isHandover) }
+
+func allMarked(messages []entry) bool {
+	return !slices.ContainsFunc(messages, func(m entry) bool { return !marksHandover(m) })
+}

@@ -3,6 +3,7 @@ package chatlog
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -91,7 +92,13 @@ func TestHandoversAndScoresCountForEachChatOfAnID(t *testing.T) {
 		{"a score on every row of the bot", "user@0 bot@1=4 user@100 bot@101=4 user@102 bot@103=4", counted{"contained contained", 0, "4"}},
 		{"separate results", "user@0 bot@1!=2 user@500 bot@501=5 user@900 bot@901!=1", counted{"escalated contained escalated", 2, "251"}},
 		{"equal scores", "user@0 bot@1=4 user@500 bot@501=4", counted{"contained contained", 0, "44"}},
-		{"results on every row of the ID", "user@0!=4 bot@1!=4 user@500!=4 bot@501!=4", counted{"escalated escalated", 2, "4"}},
+		{"results on every row of the ID", "user@0!=4 bot@1!=4 user@500!=4 bot@501!=4", counted{"contained escalated", 1, "4"}},
+		{"a marked ID with a human agent", "user@0! bot@1! user@500! agent@501! user@900! bot@901!", counted{"contained escalated contained", 1, ""}},
+		{"a marked ID with two human agents", "user@0! agent@1! user@500! agent@501! user@900! bot@901!", counted{"escalated escalated contained", 2, ""}},
+		{"a marked ID with a very late reply", "user@0! bot@1! bot@400! agent@800! user@1200! bot@1201!", counted{"escalated contained", 1, ""}},
+		{"a marked ID that a human agent opens", "agent@0! user@500! bot@501!", counted{"escalated", 1, ""}},
+		{"a marked ID with a wait", "user@0! bot@1! user@60! bot@61! agent@62!", counted{"escalated", 1, ""}},
+		{"a marked ID with close visits", "user@0! bot@1! user@60! bot@61! user@900! agent@901!", counted{"contained contained escalated", 1, ""}},
 		{"scores on every row of a chat", "user@0=4 bot@1=4 user@500=3 bot@501=3", counted{"contained contained", 0, "43"}},
 		{"a pause after a request", "user@0 bot@1!=1 user@200 bot@201!=3", counted{"escalated", 1, "3"}},
 		{"marked notifications", "bot@0! user@500! bot@501! bot@1000!", counted{"escalated", 1, ""}},
@@ -104,6 +111,25 @@ func TestHandoversAndScoresCountForEachChatOfAnID(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			require.Equal(t, test.want, countScript(t, collectors.Defaults(), "chat_id", test.script))
 		})
+	}
+}
+
+func TestEveryChatOfAUserCanBeAHandover(t *testing.T) {
+	got := countScript(t, collectors.Defaults(), "user_id", "user@0! bot@1! user@500! bot@501!")
+	require.Equal(t, counted{"escalated escalated", 2, ""}, got)
+}
+
+func TestEveryChatOfAnIDCanBeAHandoverIfTheMarksOfMostIDsVary(t *testing.T) {
+	always := timedRows(0, "a,a,true", 90000, "a,a,true")
+	once := timedRows(0, "a,a,true", 90000, "a,a,false")
+	never := timedRows(0, "a,a,false", 90000, "a,a,false")
+	short := timedRows(0, "a,a,true")
+	for want, ids := range map[int][]string{1: {always, once, never}, 2: {always, once, once, short}} {
+		table := strings.Replace(withChatIDs(ids), "role", "question,answer,escalated", 1)
+		events := slices.DeleteFunc(eventsOf(t, readText(t, table)), func(e event.Event) bool {
+			return e.Chat != "c0" || e.Kind != event.HandoverRequested
+		})
+		require.Len(t, events, want)
 	}
 }
 
