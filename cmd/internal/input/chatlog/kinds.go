@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog/exports"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog/headings"
 )
 
 // A kind is what a column such as "part_type" says about the content of a row.
@@ -24,9 +25,9 @@ var notMessages = "system systemmessage systemprompt event activity note private
 	"feedback rating csat reaction messagereaction reasoning thinking thought thoughts tool function " +
 	"click pageview productview impression navigation scroll typing typingindicator readreceipt deliveryreceipt " +
 	"join joined leave addtocart retrieval websearchcall debugtrace conversationupdate endofconversation " +
-	compounds("tool function", "call calls callresult use result results response output return message calloutput") +
-	compounds("member user agent visitor participant channel group", "join leave left added removed") +
-	compounds("session chat conversation widget typing", "start started end ended open opened close closed stop reset")
+	headings.Compounds("tool function", "call calls callresult use result results response output return message calloutput") +
+	headings.Compounds("member user agent visitor participant channel group", "join leave left added removed") +
+	headings.Compounds("session chat conversation widget typing", "start started end ended open opened close closed stop reset")
 
 // actionWords end the kinds that describe what somebody did, such as "link_click".
 var actionWords = []string{"click", "clicked", "viewed", "joined", "typing"}

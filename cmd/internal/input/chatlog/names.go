@@ -6,6 +6,8 @@ import (
 	"unicode"
 
 	"golang.org/x/text/width"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog/headings"
 )
 
 // fold returns the letters and digits of s in lower case, so that "Chat ID", "chat_id" and "chatId" are equal.
@@ -65,17 +67,6 @@ func ranked(lists ...string) vocabulary {
 	return v
 }
 
-// compounds returns each of the first words joined with each of the second words. Every compound is followed by a space.
-func compounds(firsts, seconds string) string {
-	var b strings.Builder
-	for x := range strings.FieldsSeq(firsts) {
-		for y := range strings.FieldsSeq(seconds) {
-			b.WriteString(x + y + " ")
-		}
-	}
-	return b.String()
-}
-
 // words maps every word in the lists to the key of its list.
 func words[T comparable](lists map[T]string) map[string]T {
 	m := map[string]T{}
@@ -90,9 +81,6 @@ func words[T comparable](lists map[T]string) map[string]T {
 const (
 	genericSegmentWords = "segment segmentname"
 	outcomeWords        = "=outcome =sessionoutcome =resolution =status"
-
-	trueIsUser = "isuser fromuser isfromuser iscreatedbyuser ishuman iscustomer isusermessage inbound incoming isinbound isincoming"
-	trueIsBot  = "isbot frombot isfrombot isassistant isai isbotmessage bot outbound outgoing isoutbound isoutgoing fromme isfromme"
 )
 
 var (
@@ -125,45 +113,39 @@ var (
 		"=responsetime =answertime =replytime =endtime")
 
 	roleNames = ranked(
-		"role senderrole authorrole sendertype authortype senderclass speakertype actortype fromtype participanttype",
-		"sender speaker author actor who sentby =from =participant =party =agent =rolle =absender =rôle =expéditeur =rol =remitente",
+		headings.Role, headings.Author,
 		"typename messagetype msgtype eventtype =event type =kind =source =origin usertype =user",
-		trueIsUser+" "+trueIsBot, "direction messagedirection")
-	trueRoles = words(map[role]string{roleUser: trueIsUser, roleBot: trueIsBot})
+		headings.TrueIsUser+" "+headings.TrueIsBot, headings.Direction)
+	trueRoles = words(map[role]string{roleUser: headings.TrueIsUser, roleBot: headings.TrueIsBot})
 
 	automatedNames = ranked("automated isautomated isbot frombot isfrombot isai isbotmessage sentbybot aigenerated")
-	operatorNames  = ranked(compounds("agent operator admin staff humanagent", "name id email") + "=agent =operator")
+	operatorNames  = ranked(headings.Compounds("agent operator admin staff humanagent", "name id email") + "=agent =operator")
 	senderNames    = ranked("=from =fromnumber =fromid =sender =senderid")
 	recipientNames = ranked("=to =tonumber =toid =recipient =recipientid =receiver =receiverid")
 
 	// A column with one of these names marks handovers only if it has a value such as "escalated".
 	outcomeNames = ranked(outcomeWords)
 
-	textNames = ranked("text content body message messagetext messagebody messagecontent msg utterance =output =parts contentparts " +
-		"payload")
+	textNames  = ranked(headings.Text + " =output payload")
 	mediaNames = ranked("attachment attachments attachmenturl files fileuploads fileurl image images imageurl media mediaurl audiourl " +
 		"videourl buttons quickreplies cards datacustom =photo =photos =videos =gifs =audiofiles =sticker")
 	mediaObjectNames = ranked("attachment sticker image photo share")
 	toolCallNames    = ranked("toolcalls toolcall functioncall toolinvocations toolname")
 
 	kindNames = ranked("=type =kind =subtype =event =visibility =contentcontenttype =metadatatype " +
-		compounds("=message =msg =event =activity =content =entry =item =record =row =log =part =data =payload =interaction", "type kind"))
+		headings.Compounds("=message =msg =event =activity =content =entry =item =record =row =log =part =data =payload =interaction",
+			"type kind"))
 	hiddenNames = ranked("=hidden =ishidden metadatahidden metahidden metadataishidden isvisuallyhiddenfromconversation hiddenfromuser " +
 		"=ismeta =isevent")
 	visibleNames  = ranked("=visible =isvisible metadatavisible visibletouser isvisibletouser uservisible")
 	internalNames = ranked("=internal =isinternal =issystem")
 
 	questionNames = ranked(
-		compounds("user human customer visitor", "message msg question input query prompt text utterance request")+
-			"=question questiontext inputtranscript requesttext requestinputtext queryinputtexttext querytext "+
-			"=frage =pregunta =pergunta =domanda =vraag =вопрос =質問 =问题 =질문",
+		headings.Question,
 		"=query =inputtext =inputmessage =utterance utterancetext =requestinput", "=prompt", "=input", "=request",
 		"=message =text", "=messagetext")
 	answerNames = ranked(
-		compounds("bot chatbot assistant ai llm gpt model", "response reply answer message msg output text")+
-			compounds("generated final system", "response reply answer")+
-			"=answer answertext responsetext responseoutputtext responseoutputgeneric responsemessages fulfillmenttext "+
-			"=antwort =réponse =respuesta =resposta =risposta =antwoord =ответ =回答 =답변",
+		headings.Answer,
 		"=response =reply =completion =outputtext =outputmessage =responsemessage", "=output", "=messages")
 	// These names also occur with IDs, so they need more evidence.
 	vagueQuestionNames = ranked("=user =human =customer")
@@ -183,8 +165,8 @@ var (
 		colMessageID: ranked("=messageid =msgid =messageuuid", "=id =uuid =logid =eventid =requestid"),
 		colKind:      ranked("=parttype =datatype =payloadtype", "=messagetype =type =contenttype"),
 		colPrivate:   ranked("=private =isprivate =isnote"),
-		colHandover: ranked(compounds("is was", "escalated handover handoff handedover handedoff")+
-			compounds("escalated transferred handover handoff handedover", "tohuman toagent tooperator")+
+		colHandover: ranked(headings.Compounds("is was", "escalated handover handoff handedover handedoff")+
+			headings.Compounds("escalated transferred handover handoff handedover", "tohuman toagent tooperator")+
 			"escalated escalation handover handoff handedover handedoff humanhandover humanhandoff handoverrequested",
 			outcomeWords),
 		colIntent: ranked("intent intentname intentdisplayname detectedintent matchedintent =actionname matchtype"),
