@@ -118,3 +118,21 @@ func TestFilledColumnIsPreferredToAnEmptyColumnWithABetterName(t *testing.T) {
 	const table = "chat,role,time,topic,category\nc,user,1740823200,,billing\nc,bot,1740823201,,billing\n"
 	require.Equal(t, "category", columnFor(mustRead(t, strings.NewReader(table), parseFlags(t, nil)), "topic"))
 }
+
+func TestNestedMessagesAreRecognizedByTheNamesOfColumns(t *testing.T) {
+	const receipt = `{@, "participantType": "bot", "status": "read"}`
+	for name, list := range map[string]string{
+		"an author": `"messageRecords": [{@, "sentBy": "user", "messageText": "a"}, {@, "sentBy": "bot", "messageText": "a"}]`,
+		"a flag":    `"lines": [{@, "from_me": false, "message_body": "a"}, {@, "from_me": true, "message_body": "a"}]`,
+		"a turn":    `"turns": [{@, "user_utterance": "a", "réponse": "a"}]`,
+		"nested text beside more receipts": `"messageStatuses": [` + strings.Repeat(receipt+",", 2) + receipt + `], "messageRecords": [
+			{@, "sentBy": "user", "messageData": {"msg": {"text": "a"}}}, {@, "sentBy": "bot", "messageData": {"msg": {"text": "a"}}}]`,
+		"edits in a message": `"messages": [{@, "sentBy": "user", "text": "a", "edits": [{@, "sentBy": "user", "text": "b"}]},
+			{@, "sentBy": "bot", "text": "a"}]`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			table := `{"found": [{"conversationId": "c", ` + strings.ReplaceAll(list, "@", `"time": 1740823200`) + `}]}`
+			require.Equal(t, "c: user(c)@0 bot@0\n", transcript(eventsOf(t, readText(t, table))))
+		})
+	}
+}

@@ -158,6 +158,7 @@ type confidence uint8
 
 const (
 	notMessages confidence = iota
+	possible               // see hasMessageColumns
 	untimed                // the list has a fitting name and speakers, but no times
 	unnamed                // the elements look like messages, but the name of the list is unknown
 	certain
@@ -184,6 +185,8 @@ func (s *shapes) judge(n int32) confidence {
 		return unnamed
 	case named && elements.isRow():
 		return untimed
+	case timed && s.hasMessageColumns(n):
+		return possible
 	}
 	return notMessages
 }
@@ -230,6 +233,9 @@ func (s *shapes) search(n int32) (best content) {
 	}
 	// A turn or a message may carry a list too, such as the history in its prompt. The keys "user" and "bot" alone do not make a turn,
 	// because they may name the participants of a chat.
+	if best.confidence == possible && s.columnTraits(n).has(textKey|questionKey|answerKey) {
+		return content{}
+	}
 	own := s.traitsOf(n)
 	isTurn := own.isTurn() && own.has(questionKey|answerKey)
 	hasText := own.isMessage() || own.isAnsweredText()

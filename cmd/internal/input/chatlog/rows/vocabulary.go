@@ -27,34 +27,36 @@ const (
 )
 
 // vocabulary has the traits of keys, in lower case and without punctuation.
-var vocabulary = func() map[string]traits {
+var vocabulary = indexTraits(map[traits]string{
+	timeKey:     "ts at when sent sentat senton insertedat receivedat startedat",
+	speakerKey:  "role sender author speaker from agent actor who direction sendertype authortype senderrole isbot isuser participant",
+	typeKey:     "type event kind typename messagetype source user",
+	textKey:     "text content body message msg utterance payload",
+	questionKey: "question query prompt input request inputtranscript userinput usermessage userquery userquestion usertext",
+	userKey:     "user human",
+	botKey:      "assistant bot ai",
+	answerKey:   "answer response reply output completion botresponse botreply botmessage botanswer airesponse",
+	ownIDKey:    "id uuid senderid",
+	chatIDKey:   "chatid conversationid sessionid threadid dialogid dialogueid",
+	messagesKey: "messages msgs events turns dialog dialogue conversation transcript history chathistory utterances logs log " +
+		"mapping conversationparts chatmessages activities exchanges interactions",
+	repliesKey:   "children replies followups thread threadreplies childmessages",
+	responsesKey: "responses answers",
+	listKey:      "data items results result rows records value values hits entries documents objects list payload",
+	detailKey: "input inputs output outputs request response toolcalls tools functioncalls attachments files citations sources " +
+		"references observations scores spans tags labels participants members users contacts teammates admins metadata " +
+		"feedback feedbacks reactions interpretations intents entities slots errors links",
+})
+
+func indexTraits(lists map[traits]string) map[string]traits {
 	all := map[string]traits{}
-	for trait, keys := range map[traits]string{
-		timeKey:     "ts at when sent sentat senton insertedat receivedat startedat",
-		speakerKey:  "role sender author speaker from agent actor who direction sendertype authortype senderrole isbot isuser participant",
-		typeKey:     "type event kind typename messagetype source user",
-		textKey:     "text content body message msg utterance payload",
-		questionKey: "question query prompt input request inputtranscript userinput usermessage userquery userquestion usertext",
-		userKey:     "user human",
-		botKey:      "assistant bot ai",
-		answerKey:   "answer response reply output completion botresponse botreply botmessage botanswer airesponse",
-		ownIDKey:    "id uuid senderid",
-		chatIDKey:   "chatid conversationid sessionid threadid dialogid dialogueid",
-		messagesKey: "messages msgs events turns dialog dialogue conversation transcript history chathistory utterances logs log " +
-			"mapping conversationparts chatmessages activities exchanges interactions",
-		repliesKey:   "children replies followups thread threadreplies childmessages",
-		responsesKey: "responses answers",
-		listKey:      "data items results result rows records value values hits entries documents objects list payload",
-		detailKey: "input inputs output outputs request response toolcalls tools functioncalls attachments files citations sources " +
-			"references observations scores spans tags labels participants members users contacts teammates admins metadata " +
-			"feedback feedbacks reactions interpretations intents entities slots errors links",
-	} {
+	for trait, keys := range lists {
 		for key := range strings.FieldsSeq(keys) {
-			all[key] |= trait
+			all[strings.TrimPrefix(key, "=")] |= trait
 		}
 	}
 	return all
-}()
+}
 
 // nameTraits returns the traits of a key or column name. The vocabulary only has to recognize the layout of a table. Package chatlog
 // decides what each column means.
