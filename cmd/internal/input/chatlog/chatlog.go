@@ -45,6 +45,9 @@ func Read(ctx context.Context, in io.Reader, o Options) (*Log, error) {
 	if err := scanAll(ctx, r, s); err != nil {
 		return nil, err
 	}
+	if err := l.checkRepeatedColumns(o); err != nil {
+		return nil, err
+	}
 	s.fileStarts = r.FileStarts()
 	log := &Log{Summary: Summary{Format: r.Format(), Rows: s.rows, Skipped: map[string]int{}}, timings: timingsByBot{}}
 	for reason, n := range r.Skipped() {

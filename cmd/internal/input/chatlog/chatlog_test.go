@@ -202,7 +202,7 @@ func TestResponseTimesTakeTheirUnitFromTheNameTheCellOrTheFlag(t *testing.T) {
 	} {
 		var o Options
 		if test.column != "" {
-			o.Columns = map[string]string{"response_time": test.column}
+			o.Columns = map[string][]string{"response_time": {test.column}}
 		}
 		table := "time;question;answer;" + test.name + "\n2025-03-01 10:00:00;Hi;Hello;" + test.cell + "\n"
 		log := mustRead(t, strings.NewReader(table), o)

@@ -1,7 +1,6 @@
 package chatlog
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -35,7 +34,9 @@ func describe(c *converter, a *assembler) {
 	s.FilesAreChats = c.filesAreChats
 	for m := range numMeanings {
 		if note, used := noteOn(m, c, a); used {
-			s.Columns = append(s.Columns, Column{Meaning: m.String(), Name: c.nameOf(m), Note: note})
+			for _, name := range c.namesOf(m) {
+				s.Columns = append(s.Columns, Column{Meaning: m.String(), Name: name, Note: note})
+			}
 		}
 	}
 	if c.allRoles != nil {
@@ -72,9 +73,13 @@ func (s *scanner) describeKinds() []Kind {
 	return list
 }
 
-func (l *layout) nameOf(m meaning) string {
+// namesOf returns the names with which the flag --column selects the columns of a meaning.
+func (l *layout) namesOf(m meaning) []string {
 	columns := l.of[m]
-	return cmp.Or(l.parents[m], columns[max(0, slices.IndexFunc(columns, (*column).filled))].name)
+	if len(columns) > 0 && l.parents[m] == nil {
+		return []string{columns[max(0, slices.IndexFunc(columns, (*column).filled))].name}
+	}
+	return slices.DeleteFunc(slices.Clone(l.parents[m]), func(name string) bool { return l.contentColumns(name) == nil })
 }
 
 const personalSegmentsNote = "nearly every user has their own; if it identifies people, add --column segment="

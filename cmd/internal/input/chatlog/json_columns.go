@@ -59,7 +59,8 @@ func (c *column) holdsJSON(o Options) bool {
 	const minShare = 0.9
 	n := c.count(rows.ResemblesJSON)
 	isNeededWhole := false
-	for key, name := range o.Columns {
+	for key, names := range o.Columns {
+		name := names[len(names)-1]
 		if strings.HasPrefix(name, c.name+".") {
 			return n > 0
 		}

@@ -31,7 +31,7 @@ type layout struct {
 	groupingDots bool          // a dot in a response time separates thousands
 
 	// parents holds the JSON keys, such as "input", all of whose nested keys belong to the text, question or answer.
-	parents    [numMeanings]string
+	parents    [numMeanings][]string
 	givenRoles map[string]role
 	roles      *roleTable     // of the sample; nil if each row is a question with its answer
 	export     exports.Export // the zero value unless the columns identify a known export
@@ -62,7 +62,7 @@ func newLayout(r *rows.Reader, sample []rows.Row, o Options) (*layout, error) {
 		if err != nil {
 			return nil, err
 		}
-		if err := l.assign(m, o.Columns[name]); err != nil {
+		if err := l.assignAll(m, o.Columns[name]); err != nil {
 			return nil, err
 		}
 	}
@@ -126,15 +126,11 @@ func (l *layout) assign(m meaning, name string) error {
 		name = name[:i]
 	}
 	c := l.lookUp(name)
-	if m.isContent() {
-		l.useParent(m, name)
-		if len(l.of[m]) > 0 {
-			return nil
-		}
-	}
 	switch {
+	case m.isContent() && l.contentColumns(name) != nil:
+		l.useParent(m, name)
 	case c == nil:
-		return l.refuse("--column %s names a column that the table does not have", shellWord(m.String()+"="+name))
+		return l.refuseMissing(m, name)
 	case m == colRating || m == colCSAT:
 		l.addScore(c, m, true)
 	default:
@@ -164,14 +160,22 @@ func isBelow(c *column, parent string) bool {
 	return ok && parent != "" && endsAtKey
 }
 
-// useParent uses the column called parent and all keys that are nested in it.
-func (l *layout) useParent(m meaning, parent string) {
-	l.parents[m] = parent
+// contentColumns returns the column called parent and all keys that are nested in it.
+func (l *layout) contentColumns(parent string) (columns []*column) {
 	for _, c := range l.columns {
 		if isBelow(c, parent) {
-			l.use(m, c)
+			columns = append(columns, c)
 		}
 	}
+	if c := l.lookUp(parent); columns == nil && c != nil {
+		return []*column{c}
+	}
+	return columns
+}
+
+func (l *layout) useParent(m meaning, parent string) {
+	l.parents[m] = append(l.parents[m], parent)
+	l.use(m, l.contentColumns(parent)...)
 }
 
 func (l *layout) addScore(c *column, m meaning, given bool) {
@@ -194,7 +198,8 @@ func (l *layout) grow(names []string) {
 			rank, ok := v.rank(c)
 			usedRank, _ := v.rank(l.column(m))
 			isEquallyNamed := ok && rank <= usedRank|1 && !l.given[m]
-			if isBelow(c, l.parents[m]) || isEquallyNamed {
+			hasParent := slices.ContainsFunc(l.parents[m], func(parent string) bool { return isBelow(c, parent) })
+			if hasParent || isEquallyNamed {
 				l.use(m, c)
 			}
 		}

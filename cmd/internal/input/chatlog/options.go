@@ -12,8 +12,9 @@ import (
 
 // Options override what Read would otherwise recognize or assume.
 type Options struct {
-	// Columns maps a meaning, such as "chat", to the name or number of a column. An empty name turns the meaning off.
-	Columns map[string]string
+	// Columns maps a meaning, such as "chat", to the names or numbers of columns, in the order of the flags. An empty name turns the
+	// meaning off.
+	Columns map[string][]string
 	// Roles maps a value of the role column, or a kind of row, to "user", "bot", "operator" or "skip". A value of the handover column
 	// marks a handover if it, or "*", maps to "operator".
 	Roles map[string]string
@@ -38,9 +39,13 @@ func (o *Options) SetColumn(flagValue string) error {
 		return err
 	}
 	if o.Columns == nil {
-		o.Columns = map[string]string{}
+		o.Columns = map[string][]string{}
 	}
-	o.Columns[m.String()] = column
+	earlier := slices.DeleteFunc(o.Columns[m.String()], func(other string) bool { return other == "" || other == column })
+	if column == "" {
+		earlier = nil
+	}
+	o.Columns[m.String()] = append(earlier, column)
 	return nil
 }
 

@@ -40,7 +40,7 @@ type resultCheck struct {
 func checkResult(c *converter, stats *chatStats) error {
 	r := resultCheck{c, stats}
 	if r.allMessages() == 0 {
-		return r.refuse("no row of the table is a message%s; %s", describeSkipped(r.summary.Skipped), remedyFor(r.lost))
+		return r.refuse("no row of the table is a message%s; %s", describeSkipped(r.summary.Skipped), r.remedyFor(r.lost))
 	}
 	// If internal rows were skipped, the roles may be right, and the users may only have joined or clicked.
 	if problem := r.missingSide(); problem != "" && !r.tolerant && r.summary.Skipped[skipInternal] == 0 {
@@ -156,7 +156,7 @@ func (r resultCheck) checkKinds() {
 	}
 	if r.emptyQuestions > 1 && exceeds(r.emptyQuestions, r.messages[roleUser], maxDoubtfulShare) {
 		r.warn("%d of %d user messages have no text or attachment, and may be other events. If another column has the text, "+
-			"add --column text=NAME. %s", r.emptyQuestions, r.messages[roleUser], skipRemedy)
+			"add %s. %s", r.emptyQuestions, r.messages[roleUser], r.flagsToAdd(colText), skipRemedy)
 	}
 }
 
@@ -169,19 +169,17 @@ func (r resultCheck) checkUsers() {
 	}
 }
 
-// remedies says how to recover the rows that were skipped for a reason.
-var remedies = map[string]string{
-	skipNoRole:    "add --column role=NAME, or --role '=ROLE' to assign a role to the empty cells",
-	skipNoText:    "add --column text=NAME, or --column text= to count the rows without text",
-	skipNoChat:    "add " + chatRemedy,
-	skipNoTime:    "add --column time=NAME",
-	skipEmptyPair: "add --column question=NAME or --column answer=NAME",
+// remedyFor says how to recover the rows that were skipped for the most frequent reason.
+func (l *layout) remedyFor(lost map[string]int) string {
+	remedies := map[string]string{
+		skipNoRole:    "add --column role=NAME, or --role '=ROLE' to assign a role to the empty cells",
+		skipNoText:    "add " + l.flagsToAdd(colText) + ", or --column text= to count the rows without text",
+		skipNoChat:    "add " + chatRemedy,
+		skipNoTime:    "add --column time=NAME",
+		skipEmptyPair: "add " + l.flagsToAdd(colQuestion, colAnswer),
 
-	rows.SkipUnreadList: "export the file with one list of chats or rows, and one list of messages in each chat",
-}
-
-// remedyFor returns the remedy for the most frequent reason.
-func remedyFor(lost map[string]int) string {
+		rows.SkipUnreadList: "export the file with one list of chats or rows, and one list of messages in each chat",
+	}
 	main := ""
 	for _, reason := range slices.Sorted(maps.Keys(lost)) {
 		if lost[reason] > lost[main] {
@@ -205,7 +203,7 @@ func (r resultCheck) checkUnusedRows() {
 	}
 	if exceeds(total, total+r.usedRows, maxLostShare) {
 		r.warn("%d of %d rows that may be messages are not counted%s. To count them, %s.",
-			total, total+r.usedRows, describeSkipped(lost), remedyFor(lost))
+			total, total+r.usedRows, describeSkipped(lost), r.remedyFor(lost))
 	}
 	if exceeds(r.skippedTexts, r.skippedTexts+r.usedRows, maxSkippedTextShare) {
 		r.warn("%d of %d rows with text are skipped because of their role or kind. If some are messages, add --role VALUE=ROLE.",

@@ -28,6 +28,10 @@ func (l *layout) refuse(format string, args ...any) error {
 	return fmt.Errorf("%s\nThe columns are: %s", problem, strings.Join(names, ", "))
 }
 
+func (l *layout) refuseMissing(m meaning, name string) error {
+	return l.refuse("%s names a column that the table does not have", flagFor(m, name))
+}
+
 // nameMayBeText reports whether the name of c could be a message that was taken for the header.
 func (c *column) nameMayBeText() bool { return len(c.name) > 80 || strings.ContainsAny(c.name, "?!") }
 
@@ -63,4 +67,6 @@ func shellWord(s string) string {
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }
 
-func columnFlag(m meaning, c *column) string { return "--column " + shellWord(m.String()+"="+c.name) }
+func flagFor(m meaning, name string) string { return "--column " + shellWord(m.String()+"="+name) }
+
+func columnFlag(m meaning, c *column) string { return flagFor(m, c.name) }
