@@ -178,6 +178,10 @@ func TestImplausibleResultsCauseAWarningThatItsFlagClears(t *testing.T) {
 			"Column action appears to mark handovers, which are not counted", "column handover=",
 		},
 		{
+			"an unknown flag for takeovers", chatTable("question,answer,human_takeover", "a,a,no", "a,a,yes"),
+			"Column human_takeover appears to mark handovers, which are not counted", "column handover=human_takeover",
+		},
+		{
 			"fallbacks in an unknown column", chatTable("question,answer,action", "a,a,answered a,a,fallback_no_answer"),
 			"Column action appears to mark fallbacks, which are not counted", "column intent=action",
 		},

@@ -1,6 +1,7 @@
 package chatlog
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -26,8 +27,7 @@ func (l *layout) findAuthors() error {
 			return nil
 		}
 		if roles == nil {
-			return l.refuse("cannot tell who wrote each message; add --column role=NAME, or --column question=NAME --column answer=NAME " +
-				"if each row has a question and its answer. If each row is a whole chat, export the messages instead")
+			return l.refuseWithoutAuthors()
 		}
 		l.roles = roles
 		l.use(colRole, roles.column, roles.recipient)
@@ -45,6 +45,24 @@ func (l *layout) findAuthors() error {
 		}
 	}
 	return nil
+}
+
+// refuseWithoutAuthors says what is missing from a table that has neither roles nor a question with its answer.
+func (l *layout) refuseWithoutAuthors() error {
+	const ifSummary = "If each row is a whole chat, export the messages instead"
+	// A column such as "text" can have the messages of both sides.
+	named := questionNames.best(l.columns, func(c *column) bool { return c.filled() && !c.outer && !textNames.has(c) })
+	if question := cmp.Or(l.column(colQuestion), first(named)); question != nil {
+		return l.refuse("found questions in column %s, but no answers; add --column answer=NAME. If the log omits the answers and the bot "+
+			"answered every row, add %s %s. If the column has the answers too, use --column role=NAME instead. %s",
+			display(question.name), columnFlag(colQuestion, question), columnFlag(colAnswer, question), ifSummary)
+	}
+	if answer := l.column(colAnswer); answer != nil {
+		return l.refuse("found answers in column %s, but no questions; add --column question=NAME. If the log omits the questions, add %s",
+			display(answer.name), columnFlag(colQuestion, answer))
+	}
+	return l.refuse("cannot tell who wrote each message; add --column role=NAME, or --column question=NAME --column answer=NAME "+
+		"if each row has a question and its answer. %s", ifSummary)
 }
 
 // findPair looks for a question and an answer, and uses them only if it finds both.

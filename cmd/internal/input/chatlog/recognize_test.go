@@ -136,3 +136,23 @@ func TestNestedMessagesAreRecognizedByTheNamesOfColumns(t *testing.T) {
 		})
 	}
 }
+
+func TestTheAdviceForALogWithOneSideMakesItReadable(t *testing.T) {
+	for _, test := range []struct {
+		column string
+		flags  []string
+	}{
+		{"user_utterance", nil},
+		{"x", []string{"column question=x"}},
+		{"x", []string{"column question=x", "column answer="}},
+		{"x", []string{"column answer=x"}},
+	} {
+		table := chatTable(test.column+",fallback_triggered", "a,no a,yes")
+		_, err := Read(t.Context(), strings.NewReader(table), parseFlags(t, test.flags))
+		require.Error(t, err)
+
+		log := readText(t, table, append(test.flags, suggestedFlags(err.Error())[0]...)...)
+		require.Equal(t, "c0: user(c0)@0 bot@0 user(c0)@10 fallback@10\n", transcript(eventsOf(t, log)))
+		require.Empty(t, log.Summary.Warnings)
+	}
+}

@@ -86,7 +86,8 @@ func (s *scanner) warnAboutUnusedOutcomes(messages []rows.Row) {
 			if !kindNames.has(c) && slices.ContainsFunc(c.values, s.isGivenHandover) {
 				return true
 			}
-			return c.hasLabel(isHandoverWord) || c.isFlagNamed("escalat", "handover", "handoff", "transferred", "needshuman", "tohuman")
+			return c.hasLabel(isHandoverWord) ||
+				c.isFlagNamed("escalat", "handover", "handoff", "takeover", "takenover", "transferred", "needshuman", "tohuman")
 		})
 	}
 	if !s.given[colFallback] && !s.given[colIntent] && !s.filled[colFallback] && !s.filled[colIntent] {
