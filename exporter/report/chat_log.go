@@ -78,25 +78,36 @@ func (l *ChatLog) reason(signals ...*collectors.Signal) string {
 	return joinWords(clauses, "and")
 }
 
-// advice returns a space and a sentence with the flags that can supply the signals. It returns "" if there are no
+// advice returns a space and sentences with the flags that can supply the signals. It returns "" if there are no
 // such flags or l is nil.
 func (l *ChatLog) advice(signals ...*collectors.Signal) string {
 	if l == nil {
 		return ""
 	}
 	var flags []string
+	forAgents := ""
 	for _, s := range signals {
 		if s.HiddenBy == collectors.AlwaysAnswered || s.HiddenBy == collectors.OnlyDialog {
 			return l.advice(anyHandovers, anyFallbacks)
+		}
+		isAboutAgents := s == anyHandovers || s.Inferred && s.Reveals == collectors.AspectHandover
+		if isAboutAgents && l.mayHideAgents() {
+			forAgents = " If only the sender's name tells human agents from the bot, add --column operator=NAME, " +
+				"and --role VALUE=bot for each name of the bot."
 		}
 		if s.Columns != nil && l.columnOf(s) == "" {
 			flags = appendNew(flags, "--column "+s.Columns[0]+"=NAME")
 		}
 	}
 	if flags == nil {
-		return ""
+		return forAgents
 	}
-	return " If a column has this data, add " + joinWords(flags, "or") + "."
+	return " If a column has this data, add " + joinWords(flags, "or") + "." + forAgents
+}
+
+// mayHideAgents reports whether the messages of human agents could have been counted as the bot's.
+func (l *ChatLog) mayHideAgents() bool {
+	return l.NoHandovers && slices.Contains(l.Columns, "role") && !slices.Contains(l.Columns, "operator")
 }
 
 // chatLog returns the description of the report's chat log, or nil if the input is not a chat log.

@@ -26,6 +26,17 @@ func TestReportSaysWhatWasNotRecognizedInAChatLog(t *testing.T) {
 	require.NotRegexp(t, "input (has|shows|does)", text)
 }
 
+func TestReportSuggestsTheOperatorColumnForALogWithRoles(t *testing.T) {
+	const advice = "If only the sender's name tells human agents from the bot, add --column operator=NAME"
+	text := func(columns ...string) string {
+		return render(t, questionsAndAnswers().report(t, readAs(ChatLog{NoHandovers: true, Columns: columns})).Table)
+	}
+	require.Contains(t, text("role"), "no messages from human agents were recognized. "+advice)
+	require.Contains(t, text("role"), "--column fallback=NAME. "+advice)
+	require.NotContains(t, text("role", "operator"), advice)
+	require.NotContains(t, text("question", "answer"), advice)
+}
+
 func TestOutcomesAreUnknownIfNoChatCanFail(t *testing.T) {
 	var l chatLog
 	l.exchange(logStart, "shop", "a", event.Event{Kind: event.MessageBot, Topic: "returns", Segment: "vip"})

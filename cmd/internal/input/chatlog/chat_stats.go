@@ -15,6 +15,7 @@ type chatStats struct {
 	swappedChats   int // those that end with an answer followed by its question
 	sharedChats    int // those in which several users wrote
 	anonymousChats int // those in which no row names a user
+	escalatedChats int // those with a human agent or a handover
 	botOnlyChats   int
 
 	messages       [roleSkip]int
@@ -63,7 +64,9 @@ func (s *chatStats) add(chat []entry, pairs bool, anonymous string) {
 		s.sharedChats++
 	}
 	last := &chat[len(chat)-1]
-	if last.role == roleUser && s.messages[roleOperator] == before[roleOperator] && !isHandedOver {
+	if isHandedOver || s.messages[roleOperator] > before[roleOperator] {
+		s.escalatedChats++
+	} else if last.role == roleUser {
 		s.openEndedChats++
 	}
 	if questions == len(chat) {

@@ -56,7 +56,7 @@ type chosenScale struct {
 func newConverter(s *scanner, summary *Summary) (*converter, error) {
 	if s.allRoles != nil {
 		s.allRoles.decide()
-		switch problem := s.allRoles.unknown(); {
+		switch problem := s.allRoles.unknown(s.tolerant); {
 		case problem == "":
 		case s.tolerant:
 			s.warn("Some rows are not counted, because the command %s.", problem)

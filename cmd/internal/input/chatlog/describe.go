@@ -60,7 +60,7 @@ func (s *scanner) describeKinds() []Kind {
 	for _, c := range s.kinds {
 		others := c.otherRows
 		for _, v := range c.values {
-			if c.quotable(v) {
+			if c.quotable(v) && !c.mayBeName(v) {
 				list = append(list, Kind{Column: c.name, Value: v.value, Rows: v.rows, Skipped: s.skippedKinds[v.number]})
 			} else {
 				others += v.rows
@@ -178,9 +178,7 @@ func addWarnings(c *converter, a *assembler) {
 			"If another column has exact times, add --column time=NAME.", a.earlyAnswers, answers)
 	}
 	if c.filled[colOperator] && !c.summary.HasHandovers {
-		c.warn("Column %s has no effect, because it has values only in rows that no human agent can have written. If it marks handovers, "+
-			"add %s --role '*=operator'. Otherwise, add --column operator=.",
-			display(c.column(colOperator).name), columnFlag(colHandover, c.column(colOperator)))
+		c.warnAboutIdleOperatorColumn()
 	}
 	if c.given[colSegment] && c.segmentsArePersonal() {
 		c.warn("Nearly every user has their own value in column %s. A segment must not identify a person, so choose a column that "+

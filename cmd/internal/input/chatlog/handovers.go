@@ -107,7 +107,8 @@ func (s *scanner) scanHandover(row rows.Row, e *entry) {
 }
 
 // starMarksHandovers reports whether --role '*=operator' applies to the handover column. The flag may be meant only for the role column,
-// so it does not apply to a column of statuses, which has a value in every row or a value of its own for handovers.
+// so it does not apply to a column of statuses, which has a value in every row or a value of its own for handovers. Nor does it
+// apply to a column of senders, in which it would match the customers.
 func (s *scanner) starMarksHandovers() bool {
 	if !s.given[colHandover] || s.givenRoles[anyOther] != roleOperator {
 		return false
@@ -115,7 +116,7 @@ func (s *scanner) starMarksHandovers() bool {
 	has := &s.hasHandoverValue
 	isUsedForRoles := s.allRoles != nil && s.allRoles.roleOf(anyOther) != roleUnknown
 	isStatus := !has[handoverNone] || has[handoverWord] || has[handoverGiven] && isUsedForRoles
-	return has[handoverOther] && !isStatus
+	return has[handoverOther] && !isStatus && !s.namesSenders(s.column(colHandover))
 }
 
 func (s *scanner) marksHandovers() bool {
@@ -136,10 +137,9 @@ func (s *scanner) warnAboutUnknownHandovers() {
 		return
 	}
 	c := s.column(colHandover)
-	mayBeText := c.mostly(looksLikeSentence) || textNames.has(c) || questionNames.has(c) || answerNames.has(c) || userNames.has(c)
 	var shown []string
 	for _, v := range slices.Sorted(maps.Keys(s.handovers)) {
-		if s.handovers[v] == handoverOther && !mayBeText && !mayBePersonal(v) && len(shown) < maxShown {
+		if s.handovers[v] == handoverOther && c.holdsLabels() && !mayBePersonal(v) && len(shown) < maxShown {
 			shown = append(shown, display(v))
 		}
 	}
@@ -147,13 +147,28 @@ func (s *scanner) warnAboutUnknownHandovers() {
 	if shown != nil {
 		examples = " They include " + strings.Join(shown, ", ") + "."
 	}
-	const ifAgents = "If they are human agents or the times of their assignment, add --role '*=operator'"
-	remedy := ifAgents + ". Otherwise, add"
-	if star := s.givenRoles[anyOther]; star != roleUnknown && star != roleOperator {
-		remedy = "Add" // the star already stands for another role
-	} else if !has[handoverNone] {
-		remedy = ifAgents + ", and --role VALUE=skip for the value that stands for none. Otherwise, add"
+	const ifAgents = "If they are human agents or the times of their assignment, add "
+	const skipOthers = "--role VALUE=skip for each value that stands for the bot or for nobody. Otherwise, add"
+	remedy := "Add" // the star already stands for another role
+	switch star := s.givenRoles[anyOther]; {
+	case s.namesSenders(c):
+		remedy = "If they are the senders of the messages, add --column handover= " + s.flagsForSenders(c) + ". Otherwise, add"
+	case star == roleUnknown:
+		remedy = ifAgents + "--role '*=operator', and " + skipOthers
+	case star == roleOperator:
+		remedy = ifAgents + skipOthers
 	}
 	s.warn("Column %s has values that are not known to mark a handover.%s %s --role VALUE=operator for each value that marks a handover.",
 		display(c.name), examples, remedy)
+}
+
+// warnAboutIdleOperatorColumn warns that the operator column has turned no row into a message of a human agent.
+func (s *scanner) warnAboutIdleOperatorColumn() {
+	c := s.column(colOperator)
+	remedy := "If it marks handovers, add " + columnFlag(colHandover, c) + " --role '*=operator'."
+	if s.namesSenders(c) {
+		remedy = "If it names human agents, add --column operator= " + columnFlag(colHandover, c) + ", and --role VALUE=operator for each agent."
+	}
+	s.warn("Column %s has no effect, because it has values only in rows that no human agent can have written. %s "+
+		"Otherwise, add --column operator=.", display(c.name), remedy)
 }

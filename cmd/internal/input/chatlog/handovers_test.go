@@ -52,23 +52,24 @@ func TestRoleFlagNamesHandoverValues(t *testing.T) {
 func TestHandoverFlagsWithoutEffectCauseAWarning(t *testing.T) {
 	const (
 		unknown  = " has values that are not known to mark a handover."
-		ifAgents = " If they are human agents or the times of their assignment, add --role '*=operator'"
+		ifAgents = " If they are human agents or the times of their assignment, add "
+		star     = "--role '*=operator', and "
 		byValue  = " --role VALUE=operator for each value that marks a handover."
-		isFull   = ifAgents + ", and --role VALUE=skip for the value that stands for none. Otherwise, add" + byValue
+		others   = "--role VALUE=skip for each value that stands for the bot or for nobody. Otherwise, add" + byValue
 	)
-	table := chatTable("role,text,x,y", "user,secret,ok,- bot,secret,TO_DESK,1 bot,secret,ann@example.com,7")
+	table := chatTable("role,text,state,y", "user,secret,ok,- bot,secret,ok,- bot,secret,TO_DESK,1 bot,secret,ann@example.com,7")
 	for flags, want := range map[string]string{
-		"column handover=x":                 "Column x" + unknown + " They include TO_DESK, ok." + isFull,
-		"column handover=x,role *=operator": "Column x" + unknown + " They include TO_DESK, ok." + isFull,
-		"column handover=text":              "Column text" + unknown + isFull,
-		"column handover=y":                 "Column y" + unknown + " They include 7." + ifAgents + ". Otherwise, add" + byValue,
-		"column handover=y,role *=user":     "Column y" + unknown + " They include 7. Add" + byValue,
-		"role TO_DESK=operator": "Column x appears to mark handovers, which are not counted. To count them, add --column handover=x. " +
+		"column handover=state":                 "Column state" + unknown + " They include TO_DESK, ok." + ifAgents + star + others,
+		"column handover=state,role *=operator": "Column state" + unknown + " They include TO_DESK, ok." + ifAgents + others,
+		"column handover=text":                  "Column text" + unknown + ifAgents + star + others,
+		"column handover=y":                     "Column y" + unknown + ifAgents + star + others,
+		"column handover=y,role *=user":         "Column y" + unknown + " Add" + byValue,
+		"role TO_DESK=operator": "Column state appears to mark handovers, which are not counted. To count them, add --column handover=state. " +
 			"Otherwise, add --column handover=.",
 		"column operator=y": "Column y has no effect, because it has values only in rows that no human agent can have written. " +
 			"If it marks handovers, add --column handover=y --role '*=operator'. Otherwise, add --column operator=.",
-		"column handover=y,role *=operator":              "",
-		"column handover=x,role *=operator,role ok=skip": "",
+		"column handover=y,role *=operator":                  "",
+		"column handover=state,role *=operator,role ok=skip": "",
 	} {
 		require.Equal(t, want, strings.Join(readText(t, table, strings.Split(flags, ",")...).Summary.Warnings, "\n"), flags)
 	}

@@ -19,6 +19,7 @@ type kindColumn struct {
 	*column
 	given     map[string]role // the flags --role, by roleKey
 	onlyGiven bool            // the column is read only because a flag skips one of its values
+	chosen    bool            // the flag --column names the column
 	messages  []string        // in a known export, the only values that messages have
 	notices   []string        // in a known export, the values that messages never have
 
@@ -82,6 +83,11 @@ func (c *kindColumn) quotable(v *kindValue) bool {
 	return kindNames.has(c.column) && isPlain(v.value)
 }
 
+// mayBeName reports whether a value could be the name of a customer, because nothing but a flag says that its column has kinds.
+func (c *kindColumn) mayBeName(v *kindValue) bool {
+	return c.chosen && v.kind == kindUnknown && !c.holdsLabels()
+}
+
 // findKinds adds the candidates that tell the kinds of rows apart to l.kinds.
 func (l *layout) findKinds(candidates []*column) {
 	if c := l.column(colKind); slices.Contains(candidates, c) {
@@ -110,6 +116,7 @@ func (l *layout) addKinds(c *column, onlyGiven bool) {
 	}
 	l.kinds = append(l.kinds, &kindColumn{
 		column: c, given: given, onlyGiven: onlyGiven, messages: l.export.Messages[c.name], notices: l.export.Notices[c.name],
+		chosen:      l.given[colKind],
 		firstNumber: uint8(1 + len(l.kinds)*maxKindValues), index: map[string]*kindValue{}, skipped: map[string]bool{},
 	})
 }

@@ -21,6 +21,7 @@ const (
 	maxLostShare        = 0.05 // rows that could not be used, of those that may be messages
 	maxSkippedTextShare = 0.75 // rows with text that are skipped for their role or kind, of all rows with text
 	maxAnonymousShare   = 0.9  // chats without a value in a user column that was recognized
+	maxEscalatedShare   = 0.9  // chats with a human agent or a handover, if a flag chose the column for them
 	maxDoubtfulShare    = 0.1  // messages of users without content, or messages of the bot with a tool call
 	maxStrayKindShare   = 0.02 // messages of one unknown kind that takes no part in the dialog
 	minInDialogShare    = 0.25 // messages of an unknown kind that must take part in the dialog
@@ -87,11 +88,14 @@ func (r resultCheck) checkSides() {
 	if !exceeds(r.botOnlyChats, r.chats-r.answeredChats, maxBotOnlyChatsPerUnanswered) {
 		all += r.botOnlyChats
 	}
+	allEscalated := r.chats > 1 && exceeds(r.escalatedChats, r.chats, maxEscalatedShare)
 	switch {
 	case r.chats == 0:
 		r.warn("No message is from a user. %s", remedy)
 	case r.messages[roleUser] == r.allMessages():
 		r.warn("No message is an answer, so every chat counts as abandoned. %s", remedy)
+	case allEscalated && r.filled[colOperator]:
+		r.warnAboutEscalations(colOperator)
 	case r.messages[roleBot] == 0:
 		r.warn("No message is from the bot, so every answered chat counts as escalated. If the bot wrote the answers, add --role VALUE=bot.")
 	case isMost(all-r.answeredChats, all):
@@ -103,7 +107,14 @@ func (r resultCheck) checkSides() {
 	case isMost(r.openEndedChats, r.chats):
 		r.warn("In %d of %d chats, the user's last message has no answer, so these chats count as abandoned. %s "+
 			"If the order is wrong, add --column time=NAME. %s", r.openEndedChats, r.chats, remedy, skipRemedy)
+	case allEscalated && r.filled[colHandover] && r.given[colHandover]:
+		r.warnAboutEscalations(colHandover)
 	}
+}
+
+func (r resultCheck) warnAboutEscalations(m meaning) {
+	r.warn("%d of %d chats count as escalated. If a value of column %s stands for the bot or for nobody, add --role VALUE=bot. "+
+		"If the column is wrong, add --column %s=.", r.escalatedChats, r.chats, display(r.column(m).name), m)
 }
 
 const skipRemedy = "To exclude a kind of row, add --role VALUE=skip."
@@ -140,14 +151,18 @@ func (r resultCheck) checkKinds() {
 			stats := r.unknownKinds[v.number]
 			isFrequent := exceeds(stats.messages, r.allMessages(), maxStrayKindShare)
 			if isFrequent && c.quotable(v) && !exceeds(stats.inDialog, stats.messages, minInDialogShare) {
-				flags = append(flags, "--role "+shellWord(v.value+"=skip"))
+				value := v.value
+				if c.mayBeName(v) {
+					value = "VALUE"
+				}
+				flags = append(flags, "--role "+shellWord(value+"=skip"))
 				strays += stats.messages
 			}
 		}
 		if flags != nil {
 			r.warn("Column %s has an unknown kind in %s. Such rows count as messages, but are rarely a question or its answer. "+
 				"To exclude them, add %s. To confirm them, use their role instead of skip.",
-				display(c.name), countRows(strays), strings.Join(flags, " "))
+				display(c.name), countRows(strays), strings.Join(slices.Compact(flags), " "))
 		}
 	}
 	if exceeds(r.withToolCall, r.messages[roleBot], maxDoubtfulShare) && !r.given[colHidden] {

@@ -170,8 +170,9 @@ func (v roleValue) quotable() bool {
 	return len(v.value) <= 32 && v.rows > 1 && !looksLikeSentence(v.value)
 }
 
-// unknown describes the values without a role and the flags that assign one. It is empty if every value has a role.
-func (t *roleTable) unknown() string {
+// unknown describes the values without a role and the flags that assign one. It is empty if every value has a role. A text for
+// a report omits the values that could be names.
+func (t *roleTable) unknown(forReport bool) string {
 	const maxShown = 5
 	var values, flags []string
 	n := 0
@@ -183,7 +184,9 @@ func (t *roleTable) unknown() string {
 		if n > maxShown {
 			continue
 		}
-		if v.quotable() {
+		mayBeName := !t.column.holdsLabels() && t.isOther(v.value)
+		isWithheld := forReport && mayBeName
+		if v.quotable() && !isWithheld {
 			values = append(values, fmt.Sprintf("%q", v.value))
 			flags = append(flags, "--role "+shellWord(v.value+"=ROLE"))
 		} else {

@@ -100,6 +100,15 @@ func (c *column) count(test func(string) bool) int {
 
 func (c *column) filled() bool { return len(c.values) > 0 }
 
+// labelWords end the names of columns whose values come from a fixed list.
+var labelWords = strings.Fields("role type subtype kind event action intent status state outcome resolution result")
+
+// holdsLabels reports whether a report may quote unknown values of c. Only the heading can tell, because a customer's name looks like
+// any other word.
+func (c *column) holdsLabels() bool {
+	return slices.ContainsFunc(labelWords, func(word string) bool { return strings.HasSuffix(c.keys[0], word) })
+}
+
 // varies reports whether the sample has more than one distinct value.
 func (c *column) varies() bool {
 	return slices.ContainsFunc(c.values, func(v string) bool { return v != c.values[0] })
