@@ -40,18 +40,37 @@ func describe(c *converter, a *assembler) {
 		}
 	}
 	if c.allRoles != nil {
-		for _, v := range c.allRoles.values {
-			isEmpty := v.value == "" && v.role == roleSkip
-			if v.role != roleUnknown && !isEmpty { // an unknown value could be message text
-				s.Roles = append(s.Roles, Role{Value: v.value, Role: v.role.String(), Rows: v.rows})
-			}
-		}
+		s.Roles = c.allRoles.describe()
 	}
 	s.Export = c.export.Name
 	s.Kinds = c.describeKinds()
 	s.Unused = publicNames(c.unusedColumns())
 	addWarnings(c, a)
 	s.Warnings = append(c.times.Warnings(), c.warnings...)
+}
+
+// describe lists the values that have a role. If several unknown words stand for users, they are probably names, and are added up
+// under anyOther.
+func (t *roleTable) describe() []Role {
+	var all, public []Role
+	users := Role{Value: anyOther, Role: roleUser.String()}
+	for _, v := range t.values {
+		isEmpty := v.value == "" && v.role == roleSkip
+		if v.role == roleUnknown || isEmpty { // an unknown value could be message text
+			continue
+		}
+		r := Role{Value: v.value, Role: v.role.String(), Rows: v.rows}
+		all = append(all, r)
+		if v.role == roleUser && t.mayBeName(v.value) {
+			users.Rows += v.rows
+		} else {
+			public = append(public, r)
+		}
+	}
+	if len(all)-len(public) > 1 {
+		return append(public, users)
+	}
+	return all
 }
 
 // describeKinds lists the kinds of each column. The values that must not be shown are added up under anyOther.

@@ -132,8 +132,15 @@ func (t *roleTable) add(value string, line int) (index uint8, ok bool) {
 const anyOther = "*"
 
 func (t *roleTable) isOther(value string) bool {
-	key := roleKey(value)
-	return value != "" && key != "agent" && t.given[key] == roleUnknown && inferRole(t.column, value, nil) == roleUnknown
+	return t.given[roleKey(value)] == roleUnknown && t.isUnknownWord(value)
+}
+
+func (t *roleTable) isUnknownWord(value string) bool {
+	return value != "" && roleKey(value) != "agent" && inferRole(t.column, value, nil) == roleUnknown
+}
+
+func (t *roleTable) mayBeName(value string) bool {
+	return !t.column.holdsLabels() && t.isUnknownWord(value)
 }
 
 // decide assigns a role to every value.
@@ -184,8 +191,7 @@ func (t *roleTable) unknown(forReport bool) string {
 		if n > maxShown {
 			continue
 		}
-		mayBeName := !t.column.holdsLabels() && t.isOther(v.value)
-		isWithheld := forReport && mayBeName
+		isWithheld := forReport && t.mayBeName(v.value)
 		if v.quotable() && !isWithheld {
 			values = append(values, fmt.Sprintf("%q", v.value))
 			flags = append(flags, "--role "+shellWord(v.value+"=ROLE"))
