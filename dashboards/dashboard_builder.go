@@ -51,7 +51,8 @@ func newBoard(cfg Config, m module, limits map[string]rules.Limit, alertRules []
 	const tag = "virtual-assistant"                   // the dashboard menu lists all dashboards with this tag
 	builder := dashboard.NewDashboardBuilder(m.title) //nolint:staticcheck // see classic
 	built, err := builder.Uid(m.uid).Description(m.description).Tags([]string{tag}).Readonly().Version(1).
-		Tooltip(dashboard.DashboardCursorSyncCrosshair).Time("now-24h", "now").Refresh("5m").WeekStart("monday").Build()
+		Tooltip(dashboard.DashboardCursorSyncCrosshair).Time("now-24h", "now").WeekStart("monday").Build()
+	built.Refresh = new("") // a dashboard that is left open on a long time range would keep Prometheus busy
 	built.Timepicker = timePicker()
 	help := strings.TrimSuffix(rules.Defaults().RunbookURL, "runbooks") + "docs/how-to/troubleshooting.md#metrics-are-missing-or-wrong"
 	built.Links = []dashboard.DashboardLink{{

@@ -148,6 +148,9 @@ func (p *panel) partsOver(k collectors.KPI, l metric.Label, styles ...labelStyle
 	return p.series(legendOf(l), p.board.perStep(k, l)).styled(styles)
 }
 
+// topLegend is the legend of [panel.topSeries]. Each series has only one of the labels.
+const topLegend = "{{name}}{{rest}}"
+
 // topSeries charts the seven label values with the largest totals in the selected time range, and one
 // more series with the sum of all others. The same seven are shown at every step, so their colors
 // stay fixed.
@@ -155,7 +158,11 @@ func (p *panel) topSeries(d *metric.Def, l metric.Label) *panel {
 	*p.Description += "\n\nThe top seven are shown separately, and the rest are summed as \"others\"."
 	each := p.board.of(d).In(promql.Interval, l)
 	top := p.board.of(d).AtEnd().In(promql.Range, l).Top(7)
-	return p.series(legendOf(l), each.And(top)).series("others", each.Unless(top).Sum(), color(neutral)).
+	// A single query ranks the values only once. The rest has its own label, so that it comes last.
+	name, rest := metric.Label{Name: "name"}, metric.Label{Name: "rest"}
+	named := each.And(top).JoinLabels(name, l).OrIgnoring(name, each)
+	return p.series(topLegend, named.ReplaceLabel(name, rest, "", "others").Sum(name, rest)).
+		override("byName", "others", color(neutral)).
 		override("byName", metric.Other, displayName(allOthers))
 }
 

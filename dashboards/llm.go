@@ -137,7 +137,12 @@ func (p *panel) providerModelKeys() *panel {
 }
 
 // callColumns adds table columns for the number of calls and their failure rate.
-func (p *panel) callColumns(failed collectors.KPI) *panel {
-	return p.column("Calls", p.board.total(count(failed.Denominator), p.keys...), bar(primary)...).
-		shareColumn("Error rate", failed.Numerator, failed.Denominator, p.kpiFields(failed)...)
+func (p *panel) callColumns(errorRate collectors.KPI) *panel {
+	b := p.board
+	succeeded := p.hiddenQuery("succeeded", b.total(count(errorRate.Denominator.Is(collectors.Error.Name, "")), p.keys...))
+	failed := p.hiddenQuery("failed", b.total(count(errorRate.Numerator), p.keys...))
+	calls := p.sumOrZero("all calls", succeeded, failed)
+	rate := p.calculate("failed share", p.sumOrZero("failed calls", failed), "/", calls)
+	p.clearNaN(rate) // a row can have no calls
+	return p.addColumn(calls, "Calls", bar(primary)).addColumn(rate, "Error rate", p.kpiFields(errorRate))
 }

@@ -35,11 +35,13 @@ func (b *board) errorRateChart(title, description string, baseline *collectors.B
 	failed := func(w promql.Window) promql.Expr { return b.scope.Count(k.Numerator, w, "", by...) }
 	// The failed calls select the providers and models, so the query for all calls needs no such filters.
 	all := func(w promql.Window) promql.Expr { return b.withoutFilters().Count(k.Denominator, w, "", by...) }
-	enough := func(w promql.Window) promql.Expr { return all(w).Where(">=", minTrendCalls) }
-	inIncident := func(e promql.Expr) promql.Expr { return e.And(b.duringIncident(baseline, subject...), subject...) }
-	rate := failed(smoothing).Per(enough(smoothing).Or(inIncident(all(smoothing))))
+	incident := b.duringIncident(baseline, subject...)
+	// Each subject gets its own minimum, so that the query reads all calls only once.
+	withErrors := b.scope.Series(k.Numerator.Series[0]).EachOver("last_over_time", smoothing).Aggregate("group", subject...)
+	minCalls := promql.Number(0).Mul(incident).Or(promql.Number(minTrendCalls).Mul(withErrors))
+	rate := failed(smoothing).Per(all(smoothing).CompareOn(">=", minCalls, subject...))
 	latestRate := failed(smoothing).Per(all(smoothing))
-	outage := failed(outageWindow).Div(enough(outageWindow)).Where(">", outageRate)
+	outage := failed(outageWindow).Div(all(outageWindow).Where(">=", minTrendCalls)).Where(">", outageRate)
 	outageNote := fmt.Sprintf(" Shaded areas show the rate over only %s, where that exceeds %v%%.", outageWindow, 100*outageRate)
 
 	// The usual line comes first, so that it takes up the green in Grafana's palette. The legend names the worst
@@ -48,7 +50,7 @@ func (b *board) errorRateChart(title, description string, baseline *collectors.B
 		series(usualLine+", "+legendOf(subject...), b.usualOver(baseline, smoothing, subject...), color(positive), dashes(), notInLegend()).
 		series(legendOf(by...), rate).
 		latest(latestPoint+", "+legendOf(by...), latestRate, notInLegend()).
-		latest(legendOf(by...)+incidentSuffix, inIncident(latestRate), color(negative)).
+		latest(legendOf(by...)+incidentSuffix, latestRate.And(incident, subject...), color(negative)).
 		series(legendOf(by...)+outageSuffix, outage, color(negative), custom("fillOpacity", 25),
 			custom("lineWidth", 1), custom("showPoints", common.VisibilityModeAlways), custom("pointSize", 4)).
 		withRankedLegend("Max", "max")

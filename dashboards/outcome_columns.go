@@ -16,16 +16,15 @@ func (c outcomeCounts) engaged() collectors.Count { return c.all.Not(outcomeLabe
 // lost counts the engaged chats that were not contained.
 func (c outcomeCounts) lost() collectors.Count { return c.with("escalated", "abandoned") }
 
-// outcomeRatesNote describes the columns of outcomeRateColumns as items of a list.
+// contained counts the engaged chats that were not lost.
+func (c outcomeCounts) contained() collectors.Count {
+	return c.all.Not(outcomeLabel.Name, "unengaged", "escalated", "abandoned")
+}
+
+// outcomeRatesNote describes the columns for the rates of outcomes as items of a list.
 const outcomeRatesNote = "- **Escalation rate**: percentage of engaged chats that were escalated, including ticket requests.\n" +
 	"- **Abandonment rate**: percentage of engaged chats in which the bot did not answer or did not understand the last user " +
 	"message.\n"
-
-// outcomeRateColumns adds the columns for the escalation rate and the abandonment rate.
-func (p *panel) outcomeRateColumns(chats outcomeCounts) *panel {
-	return p.shareColumn("Escalation rate", chats.with("escalated"), chats.engaged()).
-		shareColumn("Abandonment rate", chats.with("abandoned"), chats.engaged())
-}
 
 // outcomesChart charts the number of chats with each outcome. Unlike rates, the counts show the start
 // of a problem even if there are only a few chats a day.

@@ -19,6 +19,7 @@ func overviewModule() module {
 // which is 16 grid lines high. KPIs that do not fit in the first line follow below the trends.
 func overviewBoard(b *board) {
 	const maxNumbers = 6
+	b.Classic.Refresh = new("5m")
 	b.trendResolution = "10m" // the overview usually reads all bots, and often stays open
 	h := b.allHeadlines()
 	first := min(len(h.numbers), maxNumbers)

@@ -57,7 +57,7 @@ func TestQueriesAreShort(t *testing.T) {
 			require.LessOrEqual(t, len(q.Expr), 1000, where)
 			return
 		}
-		if *q.LegendFormat == badDayLine || strings.Contains(q.Expr, ":$__interval]") && *q.Instant { // these have three or more counters
+		if *q.LegendFormat == badDayLine || *q.LegendFormat == topLegend || strings.Contains(q.Expr, ":$__interval]") && *q.Instant { // these have three or more counters
 			require.LessOrEqual(t, len(q.Expr), 700, where)
 			return
 		}
@@ -195,6 +195,7 @@ func TestEveryMetricIsShown(t *testing.T) {
 // the reason.
 var shownDifferently = map[string][]string{
 	"by a label":              {"Bot messages", "Direct requests", "Requests after fallback", "Requests after operator button", "Chats by feedback", "Run success rate", "Tool error rate", "Guardrail flag rate", "Guardrail block rate", "Average evaluation score", "Chats with a topic"},
+	"as a sum in a table":     {"Chats by topic", "Tool calls"},
 	"over time":               {"Human agent messages", "Return visits", "Score by evaluator"},
 	"by the hour of each day": {"Messages by weekday", "Messages by hour of the day"},
 	"as a median or p95":      {"Average bot response time", "Average LLM latency"},

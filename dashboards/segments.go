@@ -73,7 +73,9 @@ func (b *board) segmentTable(chats outcomeCounts) *panel {
 	// The cost is the first query, so that Grafana's merge adds the other values to the row of each currency.
 	cost := p.tableQuery("Cost", b.total(countAll(collectors.SegmentCost), segment, collectors.Currency))
 	p.column("Chats", b.total(count(chats.all), segment), cellWidth(64))
-	p.segmentRankColumn(chats).outcomeRateColumns(chats)
+	p.segmentRankColumn(chats).
+		shareColumn("Escalation rate", chats.with("escalated"), chats.engaged()).
+		shareColumn("Abandonment rate", chats.with("abandoned"), chats.engaged())
 	votes := collectors.All(collectors.SegmentCSATVotes)
 	p.column("CSAT", b.total(collectors.Ratio("", "", collectors.All(collectors.SegmentCSATPoints), votes), segment),
 		append(slices.Clone(units[collectors.UnitScore]), cellWidth(60))...).

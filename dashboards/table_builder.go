@@ -25,7 +25,6 @@ type columns struct {
 	names  []string // field names in Grafana's data frame
 	titles []string
 	hidden []string // fields that are only inputs of calculations
-	calc   []object // options of Grafana's calculateField transformations
 }
 
 // addColumn displays the field with the given name as a column.
@@ -84,31 +83,10 @@ func (p *panel) column(title string, e promql.Expr, fields ...field) *panel {
 	return p.addColumn(p.tableQuery(title, e), title, fields)
 }
 
-// hiddenQuery adds a query that is only an input of a calculation, and returns its field name.
-func (p *panel) hiddenQuery(name string, e promql.Expr) string {
-	field := p.tableQuery(name, e)
-	p.hidden = append(p.hidden, field)
-	return field
-}
-
 // tableQuery adds an instant query in the table format and returns its field name.
 func (p *panel) tableQuery(name string, e promql.Expr) string {
 	p.query(name, true, prometheus.PromQueryFormatTable, e)
 	return "Value #" + refID(len(p.Targets)-1)
-}
-
-// calculate adds a field that Grafana calculates from two others, and returns its name. Use it only if
-// a single query would be too long to read. Both operands must have a value in every row, because the
-// result is otherwise NaN, with which Grafana 12.2 and later cannot sort the table.
-func (p *panel) calculate(name, left, operator, right string) string {
-	p.calc = append(p.calc, binaryOptions(name, left, operator, right))
-	p.hidden = append(p.hidden, name)
-	return name
-}
-
-// binaryOptions returns the options of a calculateField transformation that combines two fields.
-func binaryOptions(name, left, operator, right string) object {
-	return object{"mode": "binary", "alias": name, "binary": object{"left": left, "operator": operator, "right": right}}
 }
 
 // shareColumn adds a column with the share of one count in another. The table must have a key column
@@ -174,10 +152,8 @@ func (p *panel) arrangeColumns() {
 	if len(p.Queries()) == 1 {
 		p.names[slices.Index(p.names, "Value #A")] = "Value"
 	} else {
-		p.transform("merge", object{})
-	}
-	for _, c := range p.calc {
-		p.transform("calculateField", c)
+		merge := dashboard.DataTransformerConfig{Id: "merge", Options: object{}}
+		p.Transformations = slices.Insert(p.Transformations, 0, merge) // calculations need the joined rows
 	}
 	exclude := object{"Time": true}
 	order := object{}

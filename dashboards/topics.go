@@ -23,13 +23,14 @@ func topicsBoard(b *board) {
 	const none = "No recent data on topics"
 	b.filter(collectors.Topic, "Topic", collectors.TopicChats)
 	chats := outcomeCounts{collectors.ChatsWithTopic.Numerator}
+	ranking := b.topicTable(chats)
 
-	b.line(11, b.topicHandoverTrend(), b.topicTable(chats).noValue(none).withWidth(13))
+	b.line(11, b.topicHandoverTrend(), ranking.noValue(none).withWidth(13))
 	b.line(9,
 		b.bars("Topics over time", "Number of closed chats, by topic.").topSeries(collectors.TopicChats, collectors.Topic).noValue(none),
 		b.outcomesChart(chats, "topics").noValue(none),
 	)
-	b.line(6, b.unengagedTopicTable(chats))
+	b.line(6, b.unengagedTopicTable(chats).reuseQueriesOf(ranking))
 }
 
 // topicHandoverTrend charts numbers instead of rates, because the chats of a topic are known only when they close. Its queries
@@ -46,37 +47,67 @@ func (b *board) topicHandoverTrend() *panel {
 	return p.noValue("No handovers with a topic. Exporters up to version 0.7.0 did not count them.")
 }
 
+// topicFields names the fields from which the tables of topics are calculated.
+type topicFields struct {
+	chats, engaged, escalated, abandoned string // counts of the row's topic
+	allContained, allLost                string // counts of all topics, in hundreds
+}
+
+// queryTopics adds the queries that both tables of topics share.
+func (p *panel) queryTopics(chats outcomeCounts) topicFields {
+	ofTopic := func(name string, c collectors.Count) string {
+		return p.hiddenQuery(name, p.board.total(count(c), collectors.Topic))
+	}
+	ofAllTopics := func(name string, c collectors.Count) string {
+		total := p.board.withoutFilters().Count(c, promql.Range, "")
+		return p.hiddenQuery(name+", all topics, in hundreds", total.Div(promql.Number(100)))
+	}
+	var f topicFields
+	contained := ofTopic("contained", chats.contained())
+	unengaged := ofTopic("unengaged", chats.with("unengaged"))
+	f.escalated = ofTopic("escalated", chats.with("escalated"))
+	f.abandoned = ofTopic("abandoned", chats.with("abandoned"))
+	// These results have no topic label and come last, so Grafana's merge adds them to every row.
+	f.allContained = ofAllTopics("contained", chats.contained())
+	f.allLost = ofAllTopics("not contained", chats.lost())
+	f.engaged = p.sumOrZero("engaged", contained, f.escalated, f.abandoned)
+	f.chats = p.sumOrZero("closed", f.engaged, unengaged)
+	return f
+}
+
 // topicTable lists the topics with engaged chats, ordered by how much they lower the containment rate.
 func (b *board) topicTable(chats outcomeCounts) *panel {
 	const impact = "Containment lost"
-	topic := collectors.Topic
-	engaged := b.total(count(chats.engaged()), topic).Where(">", 0)
 	p := b.table("Topics, worst first", "Shows which topics to improve first. A closed chat counts as engaged if the user sent a "+
 		"message or the chat was escalated to a human agent. Topics without engaged chats have their own table. Escalated chats "+
 		"can close hours later than others.\n\n"+outcomeRatesNote+
 		"- **"+impact+"**: by how many percentage points the containment rate of all topics would rise if this topic did as well as "+
 		"the average. It is negative for a topic that does better.").
-		key("Topic", topic, append(freeFormColumn(), minWidth(140))...).
-		column("Chats", b.total(count(chats.all), topic).And(engaged), bar(primary)...).
-		outcomeRateColumns(chats)
+		key("Topic", collectors.Topic, append(freeFormColumn(), minWidth(140))...)
+	f := p.queryTopics(chats)
+	p.keepRows(f.engaged, "greater", 0)
+	escalationRate := p.calculate("escalated share", p.sumOrZero("escalated", f.escalated), "/", f.engaged)
+	abandonmentRate := p.calculate("abandoned share", p.sumOrZero("abandoned", f.abandoned), "/", f.engaged)
+	lostShare := p.calculate("lost share", escalationRate, "+", abandonmentRate)
 
-	all := b.withoutFilters()
-	notContained := share("", chats.lost(), chats.engaged())
-	weight := inPercent(engaged.Per(all.Count(chats.engaged(), promql.Range, "")))
-	own := p.hiddenQuery("not contained", b.total(notContained, topic))
-	size := p.hiddenQuery("percentage of all engaged chats", weight)
-	// This result has no topic label and comes last, so Grafana's merge adds it to every row.
-	average := p.hiddenQuery("not contained, all topics", all.KPI(notContained, promql.Range, ""))
-	return p.addColumn(p.calculate("points", p.calculate("above average", own, "-", average), "*", size), impact,
-		[]field{unit(unitPoints), decimals(1)}).sortBy(impact)
+	allEngaged := p.sumOrZero("all engaged", f.allContained, f.allLost)
+	average := p.calculate("average lost share", p.sumOrZero("all lost", f.allLost), "/", allEngaged)
+	excess := p.calculate("above average", lostShare, "-", average)
+	weight := p.calculate("percentage of all engaged", f.engaged, "/", allEngaged)
+	points := p.calculate("points", excess, "*", weight)
+
+	return p.addColumn(f.chats, "Chats", bar(primary)).
+		addColumn(escalationRate, "Escalation rate", units[collectors.UnitRatio]).
+		addColumn(abandonmentRate, "Abandonment rate", units[collectors.UnitRatio]).
+		addColumn(points, impact, []field{unit(unitPoints), decimals(1)}).sortBy(impact)
 }
 
 // unengagedTopicTable lists the topics that topicTable cannot rank. Their rank would be NaN, with which Grafana cannot sort.
 func (b *board) unengagedTopicTable(chats outcomeCounts) *panel {
-	topic := collectors.Topic
-	engaged := b.total(count(chats.engaged()), topic).Where(">", 0)
-	return b.table("Unengaged topics", "Topics in whose closed chats no user sent a message and no chat was escalated.").
-		key("Topic", topic, freeFormColumn()...).
-		column("Chats", b.total(count(chats.all), topic).Where(">", 0).Unless(engaged), bar(primary)...).
-		sortBy("Chats").noValue("No topic has only unengaged chats")
+	p := b.table("Unengaged topics", "Topics in whose closed chats no user sent a message and no chat was escalated.").
+		key("Topic", collectors.Topic, freeFormColumn()...)
+	f := p.queryTopics(chats)
+	p.keepRows(f.engaged, "equal", 0)
+	p.keepRows(f.chats, "greater", 0)
+	return p.addColumn(f.chats, "Chats", bar(primary)).sortBy("Chats").noValue("No topic has only unengaged chats")
 }

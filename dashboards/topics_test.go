@@ -1,6 +1,7 @@
 package dashboards
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -21,4 +22,18 @@ func TestBrokenTopicLeadsWithinTheWindowOfAnAlert(t *testing.T) {
 	assert.InDelta(t, 480, slices.Max(lines["complaint"]), 1)
 	assert.InDelta(t, 1200, slices.Max(lines["returns"]), 1)
 	assert.InDeltaSlice(t, []float64{1200}, lines[latestPoint+", returns"], 1)
+}
+
+func TestTopicsBeyondTheTopSevenAreSummed(t *testing.T) {
+	var h promtest.History
+	for i, topic := range []string{"a", "b", "c", "d", "e", "f", "g", "h", "i"} {
+		h.Load(t, time.Minute, fmt.Sprintf(`bot_topic_chats_total{topic=%q} 0+%dx120`, topic, i+1))
+	}
+	chart := findPanel(t, allDashboards(t), "bot-topics", "Topics over time")
+	firstBar := map[string]float64{}
+	for name, points := range chartLines(t, chart, h, time.Hour, time.Unix(0, 0).Add(2*time.Hour), ".*") {
+		firstBar[name] = points[0]
+	}
+	want := map[string]float64{"others": 5 + 10, "c": 15, "d": 20, "e": 25, "f": 30, "g": 35, "h": 40, "i": 45}
+	assert.InDeltaMapValues(t, want, firstBar, 1e-9)
 }

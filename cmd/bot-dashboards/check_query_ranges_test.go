@@ -69,7 +69,7 @@ func TestCheckUsesGrafanaRangesAndSteps(t *testing.T) {
 		t.Run(span.String(), func(t *testing.T) {
 			c, list := fakePrometheus(t, now, span)
 			require.NoError(t, c.check(t.Context(), []dashboards.Dashboard{board, {Title: "Empty"}}, io.Discard))
-			require.Len(t, *list, 3) // the first query only tests the connection
+			require.Len(t, *list, 2) // the first query only tests the connection
 			for _, a := range (*list)[1:] {
 				require.Contains(t, a.query, fmt.Sprintf("[%ds]", int(step.Seconds())))
 				require.Equal(t, []any{now.Add(-span).Truncate(step), now.Truncate(step), step}, []any{a.start, a.end, a.step})

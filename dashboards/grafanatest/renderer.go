@@ -42,7 +42,11 @@ func (r *Renderer) Render(out io.Writer, seen map[string]bool) {
 	r.T.Helper()
 	r.out = &strings.Builder{}
 	d := r.Board
-	fmt.Fprintf(out, "# %s, from %s to %s, refresh every %s\n", d.Title, d.Classic.Time.From, d.Classic.Time.To, *d.Classic.Refresh)
+	refresh := "manually"
+	if *d.Classic.Refresh != "" {
+		refresh = "every " + *d.Classic.Refresh
+	}
+	fmt.Fprintf(out, "# %s, from %s to %s, refresh %s\n", d.Title, d.Classic.Time.From, d.Classic.Time.To, refresh)
 	for _, l := range d.Classic.Links {
 		to := "all dashboards with the tag " + strings.Join(l.Tags, ", ")
 		if l.Url != nil {

@@ -179,23 +179,46 @@ func keyOf(line map[string]any) string {
 
 // transformation holds the options of all transformations that our panels use.
 type transformation struct {
-	Alias  string
-	Binary struct{ Left, Operator, Right string }
-	Fields json.RawMessage
-	Sort   []struct {
+	Alias, Mode string
+	Reduce      struct{ Include []string }
+	Filters     []rowFilter
+	Binary      struct{ Left, Operator, Right string }
+	Fields      json.RawMessage
+	Sort        []struct {
 		Field string
 		Desc  bool
 	}
-	Conversions                       []struct{ TargetField string }
+	Conversions                       []struct{ TargetField, DestinationType string }
 	ExcludeByName                     map[string]bool
 	IndexByName                       map[string]int
 	RenameByName                      map[string]string
 	RowField, ColumnField, ValueField string
 }
 
+// rowFilter is a condition of the transformation filterByValue.
+type rowFilter struct {
+	FieldName string
+	Config    struct {
+		ID      string
+		Options struct{ Value float64 }
+	}
+}
+
+func (f rowFilter) rejects(line map[string]any) bool {
+	v, limit := numberIn(line, f.FieldName), f.Config.Options.Value
+	passes := map[string]bool{"greater": v > limit, "equal": v == limit}
+	return !passes[f.Config.ID]
+}
+
 func (g *Grid) transform(id string, o transformation) {
 	switch id {
+	case "filterByValue":
+		g.Rows = slices.DeleteFunc(g.Rows, o.Filters[0].rejects)
 	case "calculateField":
+		if o.Mode == "reduceRow" {
+			g.addSum(o.Alias, o.Reduce.Include)
+			return
+		}
 		for _, line := range g.Rows {
 			if v := o.calculated(line); !math.IsNaN(v) {
 				line[o.Alias] = v
@@ -204,9 +227,11 @@ func (g *Grid) transform(id string, o transformation) {
 		if slices.Contains(g.Columns, o.Binary.Left) && slices.Contains(g.Columns, o.Binary.Right) {
 			g.Columns = append(g.Columns, o.Alias)
 		}
-	case "convertFieldType": // our panels convert only numbers to text
+	case "convertFieldType":
 		for _, c := range o.Conversions {
-			g.convertToText(c.TargetField)
+			if c.DestinationType == "string" { // a conversion to a number only clears NaN, which calculations here leave out
+				g.convertToText(c.TargetField)
+			}
 		}
 	case "sortBy":
 		g.sort(o.Sort[0].Field, o.Sort[0].Desc)
@@ -223,6 +248,19 @@ func (g *Grid) transform(id string, o transformation) {
 				line[g.Columns[i]] = line[name]
 			}
 		}
+	}
+}
+
+// addSum adds a column with the sum of other columns, and ignores missing values.
+func (g *Grid) addSum(name string, columns []string) {
+	g.Columns = append(g.Columns, name)
+	for _, line := range g.Rows {
+		sum := 0.0
+		for _, c := range columns {
+			v, _ := line[c].(float64)
+			sum += v
+		}
+		line[name] = sum
 	}
 }
 

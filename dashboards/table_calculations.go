@@ -1,0 +1,41 @@
+package dashboards
+
+import "github.com/bot-exporter/bot-exporter/dashboards/promql"
+
+// Prometheus reads the whole time range again for each operand of a query. A table of a metric with many
+// series therefore queries each count once, and lets Grafana do the arithmetic.
+
+// hiddenQuery adds a query that is only an input of a calculation, and returns its field name.
+func (p *panel) hiddenQuery(name string, e promql.Expr) string {
+	field := p.tableQuery(name, e)
+	p.hidden = append(p.hidden, field)
+	return field
+}
+
+// calculate adds a field that Grafana calculates from two others, and returns its name. Both operands must have a
+// value in every row, because the result is otherwise NaN, with which Grafana 12.2 and later cannot sort the table.
+func (p *panel) calculate(name, left, operator, right string) string {
+	p.transform("calculateField", object{
+		"mode": "binary", "alias": name, "binary": object{"left": left, "operator": operator, "right": right},
+	})
+	p.hidden = append(p.hidden, name)
+	return name
+}
+
+// sumOrZero adds a field with the sum of other fields, and returns its name. A missing value counts as 0.
+func (p *panel) sumOrZero(name string, fields ...string) string {
+	p.transform("calculateField", object{"mode": "reduceRow", "alias": name, "reduce": object{"reducer": "sum", "include": fields}})
+	p.hidden = append(p.hidden, name)
+	return name
+}
+
+// clearNaN empties the cells in which a field is NaN, as Grafana's conversion to a number does.
+func (p *panel) clearNaN(field string) {
+	p.transform("convertFieldType", object{"conversions": []object{{"targetField": field, "destinationType": "number"}}})
+}
+
+// keepRows keeps the rows in which a field passes one of Grafana's comparisons, such as "greater" or "equal".
+func (p *panel) keepRows(field, comparison string, value float64) {
+	filter := object{"fieldName": field, "config": object{"id": comparison, "options": object{"value": value}}}
+	p.transform("filterByValue", object{"type": "include", "match": "all", "filters": []object{filter}})
+}
