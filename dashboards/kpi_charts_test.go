@@ -58,6 +58,13 @@ func linesInView(t *testing.T, p *Panel, h promtest.History, v View, bots string
 	return lines
 }
 
+// requireLine returns the points of one of a chart's lines, and stops the test if the line is missing.
+func requireLine(t *testing.T, chart *Panel, lines map[string][]float64, name string) []float64 {
+	t.Helper()
+	require.NotEmpty(t, lines[name], "the panel %q has no line %q", *chart.Title, name)
+	return lines[name]
+}
+
 // A chart with a fixed window would skip most of a long time range.
 func TestChartsReadEveryStepInFull(t *testing.T) {
 	window := regexp.MustCompile(`\[([^\]:]+)[^\]]*\]( @)?`)
@@ -126,8 +133,8 @@ func TestRateChartShowsAnIncidentAtLowVolume(t *testing.T) {
 	chart := findPanel(t, allDashboards(t), "bot-chats", "Abandonment rate over time")
 
 	lines := chartLines(t, chart, h, day, time.Unix(0, 0).Add(day-time.Minute), ".*")
-	assert.InDelta(t, 2.0/3, lines[latestPoint][0], 0.01)
-	assert.Positive(t, slices.Min(lines["rate"]), "the three chats of a calm window are too few for a rate")
+	assert.InDelta(t, 2.0/3, requireLine(t, chart, lines, latestPoint)[0], 0.01)
+	assert.Positive(t, slices.Min(requireLine(t, chart, lines, "rate")), "the three chats of a calm window are too few for a rate")
 }
 
 // stairs returns the samples of a counter that grows by the given amount in the middle of each hour.

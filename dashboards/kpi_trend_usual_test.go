@@ -55,10 +55,10 @@ func TestToolChartPrefersTheBadDayOfTheToolWithAnIncident(t *testing.T) {
 	var h promtest.History
 	loadBaseline(t, &h, `kpi="tool_errors",tool="flaky"`, 30, 10)
 	loadBaseline(t, &h, `kpi="tool_errors",tool="search"`, 1, 3)
-	assert.InDelta(t, 0.4, chartLines(t, chart, h, time.Hour, usualHistoryEnd, ".*")[badDayLine][0], 1e-9)
+	assert.InDelta(t, 0.4, requireLine(t, chart, chartLines(t, chart, h, time.Hour, usualHistoryEnd, ".*"), badDayLine)[0], 1e-9)
 
 	h.Load(t, 5*time.Minute, `bot_incident_start_timestamp_seconds{kpi="tool_errors",tool="search"} 0x59 17000`)
-	assert.InDelta(t, 0.04, chartLines(t, chart, h, time.Hour, usualHistoryEnd, ".*")[badDayLine][0], 1e-9)
+	assert.InDelta(t, 0.04, requireLine(t, chart, chartLines(t, chart, h, time.Hour, usualHistoryEnd, ".*"), badDayLine)[0], 1e-9)
 }
 
 func TestDefaultThresholdIsDrawnOnlyWhileItMatters(t *testing.T) {

@@ -43,7 +43,7 @@ func TestTrendShowsAnOutageOfAnHourAndNeverTooEarly(t *testing.T) {
 				v, err := chart.View(length, end)
 				require.NoError(t, err)
 				lines := linesInView(t, chart, h, v, ".*")
-				assert.Less(t, slices.Min(lines["not abandoned, "+peakLine]), 0.6)
+				assert.Less(t, slices.Min(requireLine(t, chart, lines, "not abandoned, "+peakLine)), 0.6)
 
 				first, _ := v.Points()
 				steps := slices.IndexFunc(lines["rate"], func(rate float64) bool { return rate < 1 })
@@ -112,10 +112,12 @@ func TestShortRangeShowsEscalationsInTheChosenWindow(t *testing.T) {
 		h.Load(t, time.Minute, series+`outcome="escalated"} 0x1380 1+1x59`)
 	}
 	v := View{Range: 3 * time.Hour, Step: 5 * time.Minute, Smoothing: time.Hour, End: time.Unix(0, 0).Add(day)}
-	lines := linesInView(t, findPanel(t, allDashboards(t), "bot-segments", segmentChart), h, v, ".*")
-	assert.InDelta(t, 1, slices.Max(lines["escalated"]), 0.01)
-	lines = linesInView(t, findPanel(t, allDashboards(t), overviewUID, containmentChart), h, v, ".*")
-	assert.InDelta(t, 0, slices.Min(lines[latestPoint]), 0.01)
+	chart := findPanel(t, allDashboards(t), "bot-segments", segmentChart)
+	lines := linesInView(t, chart, h, v, ".*")
+	assert.InDelta(t, 1, slices.Max(requireLine(t, chart, lines, "escalated")), 0.01)
+	chart = findPanel(t, allDashboards(t), overviewUID, containmentChart)
+	lines = linesInView(t, chart, h, v, ".*")
+	assert.InDelta(t, 0, slices.Min(requireLine(t, chart, lines, latestPoint)), 0.01)
 }
 
 func TestPeaksMarkOnlyTheHourThatIsMuchWorseThanItsDay(t *testing.T) {
@@ -128,11 +130,12 @@ func TestPeaksMarkOnlyTheHourThatIsMuchWorseThanItsDay(t *testing.T) {
 		h.Load(t, 10*time.Minute, `bot_chats_outcome_total{outcome="abandoned"}`+hourlyCounter(func(i int) float64 {
 			return usual*(hourlyChats(i)-failed(i)) + failed(i)
 		}))
-		lines := chartLines(t, findPanel(t, allDashboards(t), "bot-chats", abandonmentChart), h, 7*day, time.Unix(0, 0).Add(9*day), ".*")
+		chart := findPanel(t, allDashboards(t), "bot-chats", abandonmentChart)
+		lines := chartLines(t, chart, h, 7*day, time.Unix(0, 0).Add(9*day), ".*")
 		require.NotEmpty(t, lines[peakLine])
 		assert.LessOrEqual(t, len(lines[peakLine]), 2, "only two windows include the outage")
-		assert.InDelta(t, (1+usual)/2, slices.Max(lines[peakLine]), 0.05)
-		assert.Less(t, slices.Max(lines["rate"]), usual+0.06)
+		assert.InDelta(t, (1+usual)/2, slices.Max(requireLine(t, chart, lines, peakLine)), 0.05)
+		assert.Less(t, slices.Max(requireLine(t, chart, lines, "rate")), usual+0.06)
 	}
 }
 
@@ -151,9 +154,10 @@ func responseHistory(t *testing.T, fast, slow func(hour int) float64) (h promtes
 func TestWeekOfResponseTimesShowsASlowHour(t *testing.T) {
 	slow := onlyIn(5*24, 100)
 	h := responseHistory(t, func(i int) float64 { return 100 - slow(i) }, slow)
-	lines := chartLines(t, findPanel(t, allDashboards(t), "bot-chats", "Response time"), h, 7*day, time.Unix(0, 0).Add(9*day), ".*")
-	assert.Less(t, slices.Max(lines["p90"]), 1.0)
-	assert.Greater(t, slices.Min(lines[peakLine]), 30.0)
+	chart := findPanel(t, allDashboards(t), "bot-chats", "Response time")
+	lines := chartLines(t, chart, h, 7*day, time.Unix(0, 0).Add(9*day), ".*")
+	assert.Less(t, slices.Max(requireLine(t, chart, lines, "p90")), 1.0)
+	assert.Greater(t, slices.Min(requireLine(t, chart, lines, peakLine)), 30.0)
 }
 
 // The only chat of a night has six responses, which are slow fallbacks.

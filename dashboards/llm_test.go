@@ -84,8 +84,8 @@ func TestWeekOfLLMErrorsShowsAnOutageOfAnHour(t *testing.T) {
 		h.Load(t, time.Minute, fmt.Sprintf(`bot_llm_calls_total{bot="shop",provider="p",model="m"} 0+1x%d %dx59 %[2]d+1x%d`, start-1, start, rest))
 		h.Load(t, time.Minute, fmt.Sprintf(`bot_llm_calls_total{bot="shop",provider="p",model="m",error="503"} 0x%d 0+1x59 60x%d`, start-1, rest))
 		lines := chartLines(t, chart, h, 7*day, llmHistoryEnd, ".*")
-		require.InDelta(t, 1.0/24, slices.Max(lines["shop p m"]), 0.001, "the outage begins in minute %d", start)
-		require.Greater(t, slices.Max(lines["shop p m"+outageSuffix]), 0.3, "the outage begins in minute %d", start)
+		require.InDelta(t, 1.0/24, slices.Max(requireLine(t, chart, lines, "shop p m")), 0.001, "the outage begins in minute %d", start)
+		require.Greater(t, slices.Max(requireLine(t, chart, lines, "shop p m"+outageSuffix)), 0.3, "the outage begins in minute %d", start)
 	}
 }
 
@@ -100,9 +100,11 @@ func TestDayOfErrorsShowsABriefOutage(t *testing.T) {
 			var h promtest.History
 			h.Load(t, time.Minute, fmt.Sprintf(`%s} 0+10x%d %d+1x24 %d+10x900`, c.series, start-1, 10*start, 10*start+25))
 			h.Load(t, time.Minute, fmt.Sprintf(`%s,error="503"} 0x%d 0+9x24 225x900`, c.series, start-1))
-			outage := func(end time.Time) []float64 { return chartLines(t, chart, h, day, end, ".*")[c.legend+outageSuffix] }
-			require.Greater(t, slices.Max(outage(time.Unix(0, 0).Add(day))), 0.65, "%s from minute %d", c.title, start)
-			require.Empty(t, outage(time.Unix(int64(60*start), 0)), "%s before minute %d", c.title, start)
+			outage := c.legend + outageSuffix
+			after := chartLines(t, chart, h, day, time.Unix(0, 0).Add(day), ".*")
+			before := chartLines(t, chart, h, day, time.Unix(int64(60*start), 0), ".*")
+			require.Greater(t, slices.Max(requireLine(t, chart, after, outage)), 0.65, "%s from minute %d", c.title, start)
+			require.Empty(t, before[outage], "%s before minute %d", c.title, start)
 		}
 	}
 }
