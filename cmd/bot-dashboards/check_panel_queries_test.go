@@ -54,7 +54,7 @@ func startPrometheus(t *testing.T, program, dir, data string, settings ...string
 	}})}
 }
 
-func (s promServer) api(t *testing.T) v1.API {
+func (s promServer) api(t testing.TB) v1.API {
 	t.Helper()
 	api, err := httpclient.Prometheus(s.URL(), "")
 	require.NoError(t, err)

@@ -30,6 +30,7 @@ type scenario struct {
 	bots   []scenarioBot
 	past   time.Duration // length of the history
 	large  bool          // whether to store fewer scrapes; see [scenario.periods]
+	dense  bool          // whether to store one scrape per minute throughout
 	config string        // configuration file of bot-dashboards
 	alert  string        // name of an alert that must be firing at the end
 	events int64         // maximum number of events; 0 for no limit

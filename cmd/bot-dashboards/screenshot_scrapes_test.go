@@ -38,7 +38,7 @@ func (s scenario) periods() (list []backfill.Range) {
 		recentSpan, olderStep = 7*time.Hour, 4*time.Minute // stays within Prometheus's lookback of five minutes
 	}
 	start := scenarioEnd.Add(-s.past)
-	if s.past > recentSpan {
+	if s.past > recentSpan && !s.dense {
 		until := scenarioEnd.Add(-recentSpan).Truncate(olderStep)
 		list = append(list, backfill.Range{From: start.Truncate(olderStep), Until: until, Step: olderStep})
 		start = until.Add(time.Minute)
@@ -47,7 +47,7 @@ func (s scenario) periods() (list []backfill.Range) {
 }
 
 // writeScrapes writes the samples that Prometheus would have scraped into a data directory.
-func (s scenario) writeScrapes(t *testing.T, data string) {
+func (s scenario) writeScrapes(t testing.TB, data string) {
 	t.Helper()
 	died := scenarioEnd.Add(-s.died)
 	target := []backfill.Label{{Name: "job", Value: scenarioJob}, {Name: "instance", Value: scenarioInstance}}
@@ -178,7 +178,7 @@ func (set seriesSet) get(series labels.Labels) *promql.Series {
 // write writes the samples as one block into a data directory. It does not use promtool, because
 // the OpenMetrics format cannot express staleness markers. Without them, a resolved alert would
 // appear to fire for five more minutes.
-func (set seriesSet) write(t *testing.T, data string) {
+func (set seriesSet) write(t testing.TB, data string) {
 	t.Helper()
 	if len(set) == 0 {
 		return
