@@ -1,6 +1,6 @@
 // Package web serves the exporter's HTTP endpoints: /metrics, health checks, the status page,
-// the report, current KPIs, state digests and configuration reloads. A separate debug server
-// provides Go profiles and recently rejected events.
+// current KPIs, state digests and configuration reloads. A separate debug server
+// provides Go profiles and recently rejected events. Package reportpage serves /report.
 //
 // Handler routes each request, gatherer provides a snapshot of the engine's state that concurrent
 // requests can share, and package expose renders the snapshot into the response. This package

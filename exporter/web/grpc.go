@@ -22,6 +22,6 @@ func acceptGRPC(s *http.Server) {
 		MaxConcurrentStreams:          maxStreams,
 		MaxReceiveBufferPerStream:     streamWindow,
 		MaxReceiveBufferPerConnection: connectionWindow,
-		WriteByteTimeout:              writeTimeout,
+		WriteByteTimeout:              WriteTimeout,
 	}
 }

@@ -53,8 +53,10 @@ type notReadyError string
 
 func (why notReadyError) Error() string { return "not ready: " + string(why) }
 
+const busyRetryAfter = "10" // seconds
+
 // limitConcurrency serves up to n requests at once and rejects further requests with 503. A client
-// that does not read its response holds its slot until writeTimeout.
+// that does not read its response holds its slot until WriteTimeout.
 func limitConcurrency(n int, next http.Handler) http.Handler {
 	slots := make(chan struct{}, n)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -23,10 +23,11 @@ import (
 const (
 	readHeaderTimeout = 5 * time.Second
 	readTimeout       = 15 * time.Second
-	writeTimeout      = 60 * time.Second
+	WriteTimeout      = 60 * time.Second
 	idleTimeout       = 2 * time.Minute
 	maxHeaderBytes    = 16 << 10
 	maxScrapes        = 64  // concurrent requests to /metrics
+	maxReportRequests = 64  // concurrent requests to /report
 	maxPageRequests   = 256 // concurrent requests to each cached page
 )
 
@@ -54,7 +55,7 @@ type Options struct {
 	// nil, /-/reload is disabled.
 	Reload          func() (needsRestart string, err error)
 	ReloadHosts     []string        // additional host names that may request a reload; see isUntrustedHost
-	Report          *Reporter       // calculates the reports for /report; if it is nil, the page is disabled
+	Report          http.Handler    // serves /report; if it is nil, the page is disabled
 	Grafana         *url.URL        // base URL for links to dashboards; may be nil
 	Windows         []time.Duration // rolling windows for unique users; empty selects the defaults
 	ConnectionFlags []string        // non-default flags that other commands need to reach the stream
@@ -85,7 +86,7 @@ func Handler(e Engine, o Options) http.Handler {
 	}
 	mux.Handle("GET /kpis.csv", newKPIHandler(g, o.Windows, "text/csv; charset=utf-8; header=present", (*report.Sheet).CSV))
 	mux.Handle("GET /kpis.json", newKPIHandler(g, o.Windows, "application/json", (*report.Sheet).JSON))
-	mux.Handle("GET /report", newReportHandler(e, o.Report))
+	mux.Handle("GET /report", reportPage(o.Report))
 	mux.Handle("GET /{$}", newStatusPage(g, o))
 	return recoverPanics(pointToReceiver(mux, o.Receiver), o.Log)
 }
@@ -98,7 +99,7 @@ func NewServer(h http.Handler, log *slog.Logger) *http.Server {
 		Handler:           h,
 		ReadHeaderTimeout: readHeaderTimeout,
 		ReadTimeout:       readTimeout,
-		WriteTimeout:      writeTimeout,
+		WriteTimeout:      WriteTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    maxHeaderBytes,
 		ConnState:         (&connLimiter{idle: map[net.Conn]time.Time{}}).onStateChange,
@@ -118,6 +119,16 @@ func NewServer(h http.Handler, log *slog.Logger) *http.Server {
 	}
 	s.ErrorLog = stdlog.New(errorLog{s, log, onConfigError}, "", 0)
 	return s
+}
+
+// reportPage limits and compresses the responses of the page, or explains that the page is disabled if it is nil.
+func reportPage(page http.Handler) http.Handler {
+	if page == nil {
+		return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			http.Error(w, "the report page is disabled by --no-web.report; run bot-exporter report --storage.path=DIR instead", http.StatusNotFound)
+		})
+	}
+	return limitConcurrency(maxReportRequests, compressed(page))
 }
 
 // healthy returns the liveness handler, which responds with 200 while the process is able to work.

@@ -44,7 +44,7 @@ func statusPageOf(t *testing.T, list []stream.Message) string {
 	t.Cleanup(func() { <-done })
 	proctest.Until(t, "the engine has caught up", func() bool { return e.Status().ServesKPIs() }, func() string { return e.Status().Reason })
 	w := httptest.NewRecorder()
-	Handler(e, Options{Log: log, Report: &Reporter{}}).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", http.NoBody))
+	Handler(e, Options{Log: log, Report: http.NotFoundHandler()}).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", http.NoBody))
 	require.Equal(t, http.StatusOK, w.Code)
 	return w.Body.String()
 }

@@ -24,6 +24,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
+	"github.com/bot-exporter/bot-exporter/exporter/web/reportpage"
 )
 
 // daemon is the exporter process that the serve and demo commands run.
@@ -47,7 +48,8 @@ type daemon struct {
 	subjectPrefix string        // prefix of the subjects that the receiver publishes to
 	webOptions    web.Options
 	report        reportFlags
-	httpReload    bool // whether /-/reload is enabled
+	reporter      *reportpage.Reporter // nil if /report is disabled
+	httpReload    bool                 // whether /-/reload is enabled
 	webFlags      *toolkit.FlagConfig
 	listener      net.Listener // listener for the web server; if nil, webFlags gives the addresses
 	debugAddress  string       // address of the pprof server; empty disables it
@@ -216,8 +218,8 @@ func (d *daemon) announceReady(ctx context.Context, eng *engine.Engine) {
 
 // reloadConfig rereads the configuration, and lists the changed settings that need a restart.
 func (d *daemon) reloadConfig(eng *engine.Engine) (needsRestart string, err error) {
-	if reporter := d.webOptions.Report; reporter != nil {
-		defer reporter.Reset()
+	if d.reporter != nil {
+		defer d.reporter.Reset()
 	}
 	return eng.Reload(d.reload, d.log.ApplyConfig)
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
-	"github.com/bot-exporter/bot-exporter/exporter/web"
+	"github.com/bot-exporter/bot-exporter/exporter/web/reportpage"
 )
 
 func ignoreProgress(_, _ uint64) {}
@@ -36,7 +36,7 @@ func periodOptions(t *testing.T, from, to string) report.Options {
 func dateDaysAgo(n int) string { return noonDaysAgo(n).Format(time.DateOnly) }
 
 // reportText returns a report as CSV and then as HTML.
-func reportText(t *testing.T, c web.ReportConfig, o report.Options, progress func(done, all uint64)) string {
+func reportText(t *testing.T, c reportpage.Config, o report.Options, progress func(done, all uint64)) string {
 	t.Helper()
 	r, err := c.Make(t.Context(), o, progress)
 	require.NoError(t, err)
@@ -126,7 +126,7 @@ func TestReportsWarnAboutAPartitionAndAStoppedEngine(t *testing.T) {
 
 	reader := parseDaemon(t, startStream(t, 2, 1).flags()...).newStreamReader(eng)
 	reports := &historyReports{engine: eng, dir: t.TempDir(), stream: reader}
-	text := reportText(t, web.ReportConfig{Make: reports.read}, periodOptions(t, "3d", ""), ignoreProgress)
+	text := reportText(t, reportpage.Config{Make: reports.read}, periodOptions(t, "3d", ""), ignoreProgress)
 	assert.Equal(t, 2, strings.Count(text, partial), "in the CSV file and on the page")
 }
 
@@ -137,12 +137,12 @@ func TestReplayWarnsOnceAboutRejectedEvents(t *testing.T) {
 	d := parseDaemon(t, s.flags("--storage.path="+t.TempDir())...)
 	eng, _ := d.newEngine(t)
 
-	text := reportText(t, web.ReportConfig{Make: d.newStreamReader(eng).replay}, periodOptions(t, "3d", ""), ignoreProgress)
+	text := reportText(t, reportpage.Config{Make: d.newStreamReader(eng).replay}, periodOptions(t, "3d", ""), ignoreProgress)
 
 	assert.Equal(t, 2, strings.Count(text, "rejected events are missing from the results (1 event)"), "in the CSV file and on the page")
 
 	past := periodOptions(t, dateDaysAgo(3), dateDaysAgo(2))
-	assert.NotContains(t, reportText(t, web.ReportConfig{Make: d.newStreamReader(eng).replay}, past, ignoreProgress), "rejected events")
+	assert.NotContains(t, reportText(t, reportpage.Config{Make: d.newStreamReader(eng).replay}, past, ignoreProgress), "rejected events")
 }
 
 func TestReportsWaitOnlyForKnownEvents(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
-	"github.com/bot-exporter/bot-exporter/exporter/web"
+	"github.com/bot-exporter/bot-exporter/exporter/web/reportpage"
 )
 
 // reportFlags configure /report.
@@ -43,17 +43,17 @@ func (f *reportFlags) prometheusSource(warn cli.WarnFunc) *report.Prometheus {
 
 // newReporter returns the calculator for /report, or nil if the page is disabled. If the page reads the exporter's
 // history, newReporter also returns the fill for that history, which the caller must run.
-func (d *daemon) newReporter(eng *engine.Engine, store engine.Store) (*web.Reporter, *historyFill) {
+func (d *daemon) newReporter(eng *engine.Engine, store engine.Store) (*reportpage.Reporter, *historyFill) {
 	if !d.report.enabled {
 		return nil, nil
 	}
 	c, fill := d.reportConfig(eng, store)
-	return web.NewReporter(c), fill
+	return reportpage.NewReporter(c), fill
 }
 
-func (d *daemon) reportConfig(eng *engine.Engine, store engine.Store) (web.ReportConfig, *historyFill) {
+func (d *daemon) reportConfig(eng *engine.Engine, store engine.Store) (reportpage.Config, *historyFill) {
 	session := eng.ConfiguredSettings().KPIs.Session
-	c := web.ReportConfig{Zone: session.Location, Windows: session.Windows, Log: d.log.Logger}
+	c := reportpage.Config{Zone: session.Location, Windows: session.Windows, Log: d.log.Logger}
 	flags := slices.Concat(d.webOptions.ConnectionFlags, d.webOptions.SettingFlags, cli.LegacySettingFlags(d.storagePath))
 	c.Why = reportcmd.SuggestWhy(flags)
 	c.Chats = reportcmd.SuggestChats(flags)

@@ -43,7 +43,10 @@ func (d *daemon) configurePages(eng *engine.Engine, store engine.Store) (fill *h
 		o.Storage = func() *web.StorageProblem { return storageProblem(d.broker.Usage(), d.source.Stream) }
 	}
 	o.ConnectionFlags = cli.ConnectionFlags(cli.WithAbsolutePaths(client), d.source)
-	o.Report, fill = d.newReporter(eng, store) // needs o.ConnectionFlags
+	d.reporter, fill = d.newReporter(eng, store) // needs o.ConnectionFlags
+	if d.reporter != nil {
+		o.Report = d.reporter.Handler(eng)
+	}
 	return fill
 }
 
@@ -69,10 +72,10 @@ func (d *daemon) startWebServer(ctx context.Context, background *tasks, eng web.
 			background.fail(fmt.Errorf("web server failed: %w", err))
 		}
 	})
-	if reporter := d.webOptions.Report; reporter != nil {
+	if d.reporter != nil {
 		background.Go(func() {
 			<-ctx.Done()
-			reporter.Close()
+			d.reporter.Close()
 		})
 	}
 	return server, listening

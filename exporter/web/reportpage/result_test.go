@@ -1,4 +1,4 @@
-package web
+package reportpage
 
 import (
 	"context"
@@ -15,6 +15,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -23,7 +25,7 @@ func TestReportGetsTheSettingsAndTheSelection(t *testing.T) {
 	inReportBubble(t, func(t *testing.T, s *reportServer) {
 		var got report.Options
 		var made *report.Report
-		cfg := ReportConfig{Zone: time.FixedZone("", 13*3600), Windows: []time.Duration{48 * time.Hour}, Log: slog.New(slog.DiscardHandler)}
+		cfg := Config{Zone: time.FixedZone("", 13*3600), Windows: []time.Duration{48 * time.Hour}, Log: slog.New(slog.DiscardHandler)}
 		cfg.Why = func(string, report.Pair, timetext.TimeRange) string { return "" }
 		cfg.Make = func(ctx context.Context, o report.Options, _ func(_, _ uint64)) (_ *report.Report, err error) {
 			got = o
@@ -33,7 +35,7 @@ func TestReportGetsTheSettingsAndTheSelection(t *testing.T) {
 		}
 		reporter := NewReporter(cfg)
 		defer reporter.Close()
-		s.Handler = Handler(idleEngine(t), Options{Log: cfg.Log, Report: reporter})
+		s.Handler = reporter.Handler(idleEngine(t))
 		const query = "from=+2000-01-02&to=today+&bot=shop&channel=sms" // It is still 1 January in UTC.
 		period, err := report.ParsePeriod("2000-01-02", "today", time.Now(), cfg.Zone)
 		require.NoError(t, err)
@@ -52,9 +54,11 @@ func TestReportGetsTheSettingsAndTheSelection(t *testing.T) {
 }
 
 func TestMessagePageListsTheCountedBotsAndChannels(t *testing.T) {
-	c := selection{}.controls(run(t, newStream(messagesForSeries(260)...), nopStore{}), time.UTC)
-	assert.Equal(t, []string{"bot-0s"}, c.Bots)
-	assert.Equal(t, []string{"channel-0"}, c.Channels)
+	set := collectors.New(collectors.Defaults())
+	set.Apply(1e18, &event.Event{Kind: event.MessageUser, ID: "1", Bot: "shop", Channel: "sms", Chat: "c", User: "u"}, nil)
+	c := selection{}.controls(engineWithSet{idleEngine(t), set}, time.UTC)
+	assert.Equal(t, []string{"shop"}, c.Bots)
+	assert.Equal(t, []string{"sms"}, c.Channels)
 }
 
 func TestReportErrorsHaveTheirStatusAndText(t *testing.T) {
@@ -62,7 +66,7 @@ func TestReportErrorsHaveTheirStatusAndText(t *testing.T) {
 		return report.PeriodOf(time.Unix(first*86400, 0), time.Unix(last*86400, 0), time.UTC).TimeRange
 	}
 	for err, want := range map[error]string{
-		&ReportError{http.StatusBadGateway, "Title", "Text"}: "502 Title: Text",
+		&Error{http.StatusBadGateway, "Title", "Text"}: "502 Title: Text",
 		&report.NoDataError{Period: days(0, 0), Available: days(2, 3)}: "404 No data: There is no data from 1970-01-01 00:00 to " +
 			"1970-01-02 00:00. The available data is from 1970-01-03 00:00 to 1970-01-05 00:00.",
 		report.ErrNoData: "404 No data: There is no data for this selection. Choose another period, bot or channel. " +

@@ -1,4 +1,6 @@
-package web
+// Package reportpage serves /report. It parses the requests, queues the calculations and caches their results. Package report
+// calculates and renders each report.
+package reportpage
 
 import (
 	"bytes"
@@ -16,11 +18,12 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
 const (
-	maxReportRequests = 64  // concurrent requests to /report
 	maxParameterBytes = 256 // length of each query parameter
 	// progressInterval is how long a browser waits for a report before it gets a progress page.
 	progressInterval = 2 * time.Second
@@ -42,20 +45,19 @@ type reportRequest struct {
 	browser bool // the client shows HTML, so it gets messages as pages instead of plain text
 }
 
+// Engine is the subset of *engine.Engine that the page uses.
+type Engine interface {
+	Read(f func(*collectors.Set)) engine.Status
+}
+
 // reportHandler serves /report.
 type reportHandler struct {
 	*Reporter
 	engine Engine
 }
 
-func newReportHandler(e Engine, r *Reporter) http.Handler {
-	if r == nil {
-		return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			http.Error(w, "the report page is disabled by --no-web.report; run bot-exporter report --storage.path=DIR instead", http.StatusNotFound)
-		})
-	}
-	return limitConcurrency(maxReportRequests, compressed(reportHandler{r, e}))
-}
+// Handler returns the handler for /report.
+func (r *Reporter) Handler(e Engine) http.Handler { return reportHandler{r, e} }
 
 func (h reportHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Security-Policy", report.ContentSecurityPolicy)
@@ -71,13 +73,13 @@ func (h reportHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		key, err = newReportKey(q.selection, q.format, time.Now().In(h.cfg.Zone))
 	}
 	if err != nil {
-		h.writeMessage(w, q, &ReportError{http.StatusBadRequest, "Invalid request", flagsToParameters.Replace(err.Error())})
+		h.writeMessage(w, q, &Error{http.StatusBadRequest, "Invalid request", flagsToParameters.Replace(err.Error())})
 		return
 	}
 	j := h.join(key, h.engine)
 	if j == nil {
 		w.Header().Set("Retry-After", busyRetryAfter)
-		h.writeMessage(w, q, &ReportError{http.StatusServiceUnavailable, "Too many reports",
+		h.writeMessage(w, q, &Error{http.StatusServiceUnavailable, "Too many reports",
 			"The exporter calculates one report at a time, and its queue is full. Try again in a few seconds."})
 		return
 	}
@@ -86,7 +88,7 @@ func (h reportHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		// Unlike a streamed response, a page that reloads itself works through proxies that buffer or
 		// time out, and the final response has its own status code.
 		w.Header().Set("Refresh", "0")
-		h.writeMessage(w, q, &ReportError{http.StatusAccepted, "Calculating the report", j.describeProgress()})
+		h.writeMessage(w, q, &Error{http.StatusAccepted, "Calculating the report", j.describeProgress()})
 	case j.result.err != nil:
 		h.writeMessage(w, q, j.result.err)
 	case q.format == "html":
@@ -136,7 +138,7 @@ func (h reportHandler) wait(w http.ResponseWriter, r *http.Request, j *reportJob
 	// The write timeout is meant for slow clients, so it must not include the calculation.
 	response := http.NewResponseController(w)
 	_ = response.SetWriteDeadline(time.Time{})
-	defer func() { _ = response.SetWriteDeadline(time.Now().Add(writeTimeout)) }()
+	defer func() { _ = response.SetWriteDeadline(time.Now().Add(web.WriteTimeout)) }()
 	var showProgress <-chan time.Time
 	if polls {
 		showProgress = time.After(progressInterval)
@@ -154,7 +156,7 @@ func (h reportHandler) wait(w http.ResponseWriter, r *http.Request, j *reportJob
 }
 
 // writeMessage responds with a message instead of a report.
-func (h reportHandler) writeMessage(w http.ResponseWriter, q reportRequest, m *ReportError) {
+func (h reportHandler) writeMessage(w http.ResponseWriter, q reportRequest, m *Error) {
 	var page bytes.Buffer
 	controls := q.controls(h.engine, h.cfg.Zone)
 	controls.InProgress = m.Status == http.StatusAccepted

@@ -1,4 +1,4 @@
-package web
+package reportpage
 
 import (
 	"context"
@@ -24,10 +24,10 @@ const (
 	minCacheTime = 5 * time.Second
 )
 
-// ReportConfig configures a Reporter.
-type ReportConfig struct {
+// Config configures a Reporter.
+type Config struct {
 	// Make calculates a report. It may call progress with the number of events read and their total.
-	// Clients see an error only if it is a *ReportError. It returns an error that matches report.ErrNoData
+	// Clients see an error only if it is a *Error. It returns an error that matches report.ErrNoData
 	// if the source works but has no data for the selection.
 	Make    func(ctx context.Context, o report.Options, progress func(done, all uint64)) (*report.Report, error)
 	Zone    *time.Location
@@ -40,7 +40,7 @@ type ReportConfig struct {
 // Reporter calculates the reports for /report, one at a time. Identical requests share a calculation,
 // and recent results are cached.
 type Reporter struct {
-	cfg     ReportConfig
+	cfg     Config
 	ctx     context.Context // canceled by Close
 	stop    context.CancelFunc
 	turn    chan struct{} // holds a token while a report is being calculated
@@ -53,7 +53,7 @@ type Reporter struct {
 }
 
 // NewReporter returns a Reporter. The caller must close it.
-func NewReporter(c ReportConfig) *Reporter {
+func NewReporter(c Config) *Reporter {
 	ctx, stop := context.WithCancel(context.Background())
 	return &Reporter{cfg: c, ctx: ctx, stop: stop, turn: make(chan struct{}, 1), jobs: map[reportKey]*reportJob{}}
 }
@@ -205,4 +205,4 @@ func (r *Reporter) run(ctx context.Context, j *reportJob, e Engine) {
 }
 
 // errShuttingDown is the result of a canceled job. Only a shutdown cancels a job that still has clients.
-var errShuttingDown = &ReportError{http.StatusServiceUnavailable, "The exporter is shutting down", "Try again after it has restarted."}
+var errShuttingDown = &Error{http.StatusServiceUnavailable, "The exporter is shutting down", "Try again after it has restarted."}

@@ -1,4 +1,4 @@
-package web
+package reportpage
 
 import (
 	"context"
@@ -17,12 +17,43 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"go.uber.org/goleak"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+// emptyStore is the store of an engine that is never started.
+type emptyStore struct{ engine.Store }
+
+func (emptyStore) Load() (*engine.Checkpoint, error)   { return nil, engine.ErrNoCheckpoint }
+func (emptyStore) Watermark() (stream.Position, error) { return stream.Position{}, nil }
+
+func idleEngine(t *testing.T) *engine.Engine {
+	t.Helper()
+	e, err := engine.New(config.Defaults(), emptyStore{}, slog.New(slog.DiscardHandler))
+	require.NoError(t, err)
+	return e
+}
+
+// engineWithSet serves a KPI state that a test can change.
+type engineWithSet struct {
+	*engine.Engine
+	set *collectors.Set
+}
+
+func (e engineWithSet) Read(f func(*collectors.Set)) engine.Status {
+	f(e.set)
+	return e.Status()
+}
 
 // reportServer serves /report in a synctest bubble, in which the time starts on Saturday, 1 January 2000.
 type reportServer struct {
@@ -44,7 +75,7 @@ func inReportBubble(t *testing.T, test func(*testing.T, *reportServer)) {
 		time.Sleep(12 * time.Hour)
 		s := &reportServer{firstEvent: time.Now().AddDate(0, -2, 0), takes: time.Second}
 		log := slog.New(slog.NewTextHandler(&s.log, nil))
-		s.reporter = NewReporter(ReportConfig{Zone: time.UTC, Log: log,
+		s.reporter = NewReporter(Config{Zone: time.UTC, Log: log,
 			Make: func(ctx context.Context, o report.Options, progress func(done, all uint64)) (*report.Report, error) {
 				s.started.Add(1)
 				if s.running.Add(1) > 1 {
@@ -55,7 +86,8 @@ func inReportBubble(t *testing.T, test func(*testing.T, *reportServer)) {
 				return s.make(ctx, o)
 			}})
 		defer s.reporter.Close()
-		s.Handler = Handler(idleEngine(t), Options{Log: log, Report: s.reporter})
+		e := idleEngine(t)
+		s.Handler = web.Handler(e, web.Options{Log: log, Report: s.reporter.Handler(e)})
 		test(t, s)
 	})
 }
@@ -222,8 +254,8 @@ func TestBrowserSeesTheProgressOfALongReport(t *testing.T) {
 
 func TestLongReportOutlastsTheServerTimeouts(t *testing.T) {
 	inReportBubble(t, func(t *testing.T, s *reportServer) {
-		s.takes = 3 * writeTimeout
-		server, pipes := NewServer(s, slog.New(slog.DiscardHandler)), make(proctest.Pipes)
+		s.takes = 3 * web.WriteTimeout
+		server, pipes := web.NewServer(s, slog.New(slog.DiscardHandler)), make(proctest.Pipes)
 		go func() { _ = server.Serve(pipes) }()
 		defer server.Close()
 		client := http.Client{Transport: &http.Transport{DialContext: func(context.Context, string, string) (net.Conn, error) {

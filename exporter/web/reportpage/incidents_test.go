@@ -1,7 +1,6 @@
-package web
+package reportpage
 
 import (
-	"log/slog"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -13,24 +12,12 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/engine"
 )
-
-// engineWithSet serves a KPI state that a test can change.
-type engineWithSet struct {
-	*engine.Engine
-	set *collectors.Set
-}
-
-func (e engineWithSet) Read(f func(*collectors.Set)) engine.Status {
-	f(e.set)
-	return e.Status()
-}
 
 func TestCachedReportHasTheCurrentNumberOfOpenIncidents(t *testing.T) {
 	inReportBubble(t, func(t *testing.T, s *reportServer) {
 		set := collectors.New(collectors.Defaults())
-		s.Handler = Handler(engineWithSet{idleEngine(t), set}, Options{Log: slog.New(slog.DiscardHandler), Report: s.reporter})
+		s.Handler = s.reporter.Handler(engineWithSet{idleEngine(t), set})
 		callTool := func(at time.Time, bot, failure string) {
 			for i := range 100 {
 				id := bot + failure + strconv.Itoa(i)

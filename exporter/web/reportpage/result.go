@@ -1,4 +1,4 @@
-package web
+package reportpage
 
 import (
 	"bytes"
@@ -16,22 +16,22 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
-// ReportError is a message that clients receive instead of a report.
-type ReportError struct {
+// Error is a message that clients receive instead of a report.
+type Error struct {
 	Status      int // HTTP status code
 	Title, Text string
 }
 
-func (e *ReportError) Error() string { return e.Title + ": " + e.Text }
+func (e *Error) Error() string { return e.Title + ": " + e.Text }
 
-var errReportFailed = &ReportError{http.StatusInternalServerError, "The report failed",
+var errReportFailed = &Error{http.StatusInternalServerError, "The report failed",
 	`The exporter could not calculate the report. For the reason, search its log for "failed to calculate report".`}
 
 // reportResult is a report in all formats, or the reason why there is none.
 type reportResult struct {
 	files    map[string][]byte // by format
 	fileName string            // without an extension
-	err      *ReportError
+	err      *Error
 }
 
 func (r *reportResult) size() (n int) {
@@ -97,25 +97,25 @@ func (r *Reporter) existingData(err error) (from, to string) {
 
 // explain returns the message for an error. It never copies the text of an unknown error, which can
 // contain addresses and credentials.
-func (r *Reporter) explain(ctx context.Context, err error) *ReportError {
-	var message *ReportError
+func (r *Reporter) explain(ctx context.Context, err error) *Error {
+	var message *Error
 	var noData *report.NoDataError
 	switch {
 	case errors.Is(ctx.Err(), context.Canceled):
 		return errShuttingDown
 	case ctx.Err() != nil:
 		r.cfg.Log.Error("failed to calculate report", "err", err, "timeout", reportTimeout)
-		return &ReportError{http.StatusGatewayTimeout, "The report took too long", fmt.Sprintf(
+		return &Error{http.StatusGatewayTimeout, "The report took too long", fmt.Sprintf(
 			"The calculation was stopped after %.0f minutes. Choose a shorter period, or run bot-exporter report --storage.path=DIR.",
 			reportTimeout.Minutes())}
 	case errors.As(err, &message):
 		return message
 	case errors.As(err, &noData):
-		return &ReportError{http.StatusNotFound, "No data",
+		return &Error{http.StatusNotFound, "No data",
 			fmt.Sprintf("There is no data %s. The available data is %s.", noData.Period, noData.Available)}
 	case errors.Is(err, report.ErrNoData):
 		r.cfg.Log.Info("found no data for report", "err", err)
-		return &ReportError{http.StatusNotFound, "No data", "There is no data for this selection. Choose another period, bot or channel. " +
+		return &Error{http.StatusNotFound, "No data", "There is no data for this selection. Choose another period, bot or channel. " +
 			"If the exporter is new, check on the status page that events arrive."}
 	default:
 		r.cfg.Log.Error("failed to calculate report", "err", err)
