@@ -21,6 +21,8 @@ const (
 	ConnectionTurn       Check = "connection_turn"
 	SeveralMessages      Check = "several_messages"
 	TurnWithoutCalls     Check = "turn_without_calls"
+	CallAfterTurn        Check = "call_after_turn"
+	ToolLoopInCall       Check = "tool_loop_in_call"
 	LostCall             Check = "lost_call"
 	UncountedTool        Check = "uncounted_tool"
 	AnswerWithoutMessage Check = "answer_without_message"

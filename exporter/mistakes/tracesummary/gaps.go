@@ -4,6 +4,7 @@ package tracesummary
 const (
 	minUncountedTools    = 1 // it may be the only handover
 	minCallsOutsideTurns = 2
+	minToolLoops         = 2
 	minTurnsWithoutCalls = 3 // the first turns of a correct bot may be a greeting and a canned reply
 )
 
@@ -12,16 +13,15 @@ const (
 		"when the reply is complete"
 	toolSpanRemedy = "create a span around each tool call, inside the span of the turn, and set gen_ai.operation.name=execute_tool " +
 		"and gen_ai.tool.name on it"
-	callSpanRemedy  = "instrument the LLM client library, and check that the instrumentation supports its version"
+	callSpanRemedy = "instrument the LLM client library with a tested package, such as opentelemetry-instrumentation-genai-openai in " +
+		"Python, as in deploy/docs/how-to/send-traces.md#configure-an-opentelemetry-sdk"
 	ignoredIDRemedy = "if such a request handles a user message, set gen_ai.conversation.id on it"
 )
 
 var (
 	noCalls = Warning{
 		Problem: "service has sent no spans for LLM calls",
-		Remedy: callSpanRemedy + ". If there is no such instrumentation, create a span around each call, and set " +
-			"gen_ai.operation.name=chat and gen_ai.request.model on it. If another service makes the calls, pass it the trace " +
-			"context. Ignore this warning if the bot uses no LLM",
+		Remedy:  "if the bot uses an LLM, " + callSpanRemedy + ". If another service makes the calls, pass it the trace context",
 	}
 	requestsWithoutCalls = Warning{
 		Problem: "service has requests with a session ID but no LLM calls, so they are not counted as turns",
@@ -33,6 +33,11 @@ var (
 			callSpanRemedy + ". If the turns do other work instead, mark that work as a tool call. If the turns have failed, " +
 			"the instrumentation may drop failed calls, so LLM errors may be missing",
 	}
+	turnsEndEarly = Warning{
+		Problem: "service has turns whose span ends before the reply, so response times are too short and failed turns count as answered",
+		Remedy: "if the reply is streamed, end the span after the last chunk, as in " +
+			"deploy/docs/how-to/send-traces.md#create-a-span-around-each-turn",
+	}
 	callsInOtherService = Warning{
 		Problem: "service passes its turns to another service, whose calls, tools and handovers are not counted for its chats",
 		Remedy:  "add the same bot.id and bot.chats=true to OTEL_RESOURCE_ATTRIBUTES in both services, unless the other is only an LLM gateway",
@@ -40,6 +45,10 @@ var (
 	callsOutsideTurns = Warning{
 		Problem: "service has LLM calls that belong to no turn, so their chats and messages are not counted",
 		Remedy:  turnSpanRemedy + ". If the calls answer no user message, set bot.chats=false on a span around them",
+	}
+	toolLoopsInCalls = Warning{
+		Problem: "service runs tools inside LLM spans that cover several requests, so its LLM calls, tokens and cost can be too low",
+		Remedy:  "turn off the LLM client's automatic function calling and run the tools yourself, or use client.chats with Google's SDK",
 	}
 	uncountedTools = Warning{
 		Problem: "service has LLM calls that request tools without a span, so those tool calls and any handovers among them are not counted",
@@ -57,6 +66,8 @@ func (r *Report) gapBetweenCallsAndTurns() (w Warning, ok bool) {
 	switch {
 	case r.needsNoLLM(), r.usesGateway():
 		return Warning{}, false
+	case inChats && outside.hasLargeGap(minCallsOutsideTurns) && r.endsTurnsEarly():
+		return turnsEndEarly, true
 	case inChats && empty.hasLargeGap(minTurnsWithoutCalls):
 		return r.explainTurnsWithoutCalls(), true
 	case r.evidence(NoCalls).alwaysFails(1):
@@ -77,8 +88,15 @@ func (r *Report) explainCallsOutsideTurns() Warning {
 }
 
 // needsNoLLM reports whether the service seems to be a menu bot, because it has no LLM calls and almost always replies at once.
-func (r *Report) needsNoLLM() bool {
-	return !r.tracesHaveCalls() && 4*r.Counts.InstantReplies > 3*r.Counts.BotMessages
+func (r *Report) needsNoLLM() bool { return !r.tracesHaveCalls() && r.repliesAtOnce() }
+
+func (r *Report) repliesAtOnce() bool { return 4*r.Counts.InstantReplies > 3*r.Counts.BotMessages }
+
+// endsTurnsEarly reports whether the LLM calls outside turns seem to produce the replies. Without spans for HTTP requests, nothing
+// links a call to its turn, so the totals must show it.
+func (r *Report) endsTurnsEarly() bool {
+	totalsMatch := r.repliesAtOnce() && 2*r.Counts.CallsOutsideTurns >= r.Counts.InstantReplies
+	return totalsMatch || r.evidence(CallAfterTurn).hasLargeGap(minCallsOutsideTurns)
 }
 
 // usesGateway reports whether the service has its own turns and tools, and leaves only the LLM calls to another service.

@@ -132,6 +132,7 @@ func TestEveryWarningHasAProblemAndARemedy(t *testing.T) {
 		noCalls, requestsWithoutCalls, turnsWithoutCalls, callsInOtherService, callsOutsideTurns, uncountedTools, unnamedService,
 		sampledTraces, callsWithoutTokens, unknownScale, chatsNotEnabled, unreadConversation, noUser, unreadUser, sharedConversation,
 		connectionTurn, severalMessages, answersWithoutMessages, strayHandover, unlistedHandoverTool, missingParent,
+		turnsEndEarly, toolLoopsInCalls,
 	} {
 		require.Regexp(t, `^service .*\w$`, w.Problem, w)
 		require.Regexp(t, `^[a-z].*\w$`, w.Remedy, w)

@@ -147,6 +147,7 @@ func (r *Report) warnings() []Warning {
 		list = append(list, gap)
 	}
 	list.addIf(r.evidence(CallWithoutTokens).oftenFails(), callsWithoutTokens.with("models", r.Names.ModelsNoTokens...))
+	list.addIf(r.evidence(ToolLoopInCall).hasLargeGap(minToolLoops), toolLoopsInCalls)
 	list.addIf(r.evidence(UnknownScale).Failing(), unknownScale.with("names", r.Names.UnknownScale...))
 	list.addIf(r.evidence(ChatsNotEnabled).oftenFails() && !r.sendsChatEvents, chatsNotEnabled.with("attributes", r.Names.Conversation...))
 	if r.ChatMode != ChatsEnabled {

@@ -75,6 +75,7 @@ func (s *service) compareCall(step *traces.Step, arrival time.Time) {
 		s.passCall(arrival)
 	case purpose == turns.ServesUser:
 		s.totals.missedTurn = true
+		s.record(tracesummary.CallAfterTurn, step.Assembled().IsAfterTurn(), arrival)
 		s.compare(name, true, arrival)
 	case s.hasPassed(name):
 	case purpose == turns.UnknownPurpose:

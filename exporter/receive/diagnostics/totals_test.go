@@ -51,6 +51,9 @@ func twoServices(other string, delay time.Duration, work testSpan) trial {
 func TestLargeGapCausesOneWarningUntilItsAdviceIsFollowed(t *testing.T) {
 	const outside = `belong to no turn.*\(calls: %s\); create a span around each turn`
 	const tools = `request tools without a span.*\(requests: %s\); create a span around each tool`
+	const endsEarly = "span ends before the reply, so response times are too short and failed turns count as answered; if the reply is streamed"
+	const toolLoops = "tools inside LLM spans.*calls, tokens and cost can be too low"
+	loop := parent(call.attributes, outgoingPost, tool("search"), outgoingPost)
 	noID := request("", call)
 	fixedChats := chatting(times(14, goodTurn))
 	fixedTools := chatting(times(2, toolTurn))
@@ -58,7 +61,8 @@ func TestLargeGapCausesOneWarningUntilItsAdviceIsFollowed(t *testing.T) {
 		"first messages without an ID":  {chatting(times(3, noID, goodTurn, goodTurn)), fmt.Sprintf(outside, "3 of 9"), fixedChats},
 		"all first messages at once":    {chatting(times(5, noID), times(9, goodTurn)), fmt.Sprintf(outside, "5 of 14"), fixedChats},
 		"agent runs without an ID":      {chatting(times(2, goodTurn, agent(call))), fmt.Sprintf(outside, "2 of 4"), fixedChats},
-		"calls after their turn's span": {chatting(times(2, goodTurn, request("", turn("c", "u"), call))), fmt.Sprintf(outside, "2 of 4"), fixedChats},
+		"calls after their turn's span": {chatting(times(2, goodTurn, request("", turn("c", "u"), call))), endsEarly, fixedChats},
+		"calls before their turn":       {chatting(times(2, goodTurn, request("", call, turn("c", "u")))), fmt.Sprintf(outside, "2 of 4"), fixedChats},
 		"only background jobs":          {sends(shopChats, call), fmt.Sprintf(outside, "1 of 1"), sends(shopChats, parent("bot.chats=false", call))},
 		"only a user ID":                {chatting(times(2, goodTurn, turn("", "u", call))), fmt.Sprintf(outside, "2 of 4"), fixedChats},
 		"requests for titles": {chatting(times(2, goodTurn, noID)), "set bot.chats=false on a span",
@@ -76,7 +80,11 @@ func TestLargeGapCausesOneWarningUntilItsAdviceIsFollowed(t *testing.T) {
 		"retrieval before the request": {sends(shopChats, turn("c", "u", parent("gen_ai.operation.name=retrieval"), toolRequest, call)),
 			fmt.Sprintf(tools, "1 of 1"), fixedTools},
 
-		"no instrumentation": {chatting(times(3, turn("c", "u"))), "no spans for LLM calls.*supports its version", fixedChats},
+		"tool loop in one LLM span": {sends(shopChats, goodTurn, turn("c", "u", loop)), toolLoops, fixedTools},
+		"tool loop without chats":   {sends(shop, loop), toolLoops, sends(shop, agent(toolRequest, tool("search"), call))},
+		"tool loop with a wrapper":  {sends(shop, parent(call.attributes, outgoingPost, parent("", tool("search")), outgoingPost)), toolLoops, fixedTools},
+
+		"no instrumentation": {chatting(times(3, turn("c", "u"))), "no spans for LLM calls.*opentelemetry-instrumentation-genai-openai", fixedChats},
 		"one of two clients": {chatting(times(3, goodTurn, turn("c", "u"))), `turns without LLM calls \(turns: 3 of 6\)`, fixedChats},
 		"failed turns":       {chatting(times(3, goodTurn, failing(turn("c", "u")))), `turns: 3 of 6.*LLM errors may be missing`, fixedChats},
 		"failed turns first": {chatting(times(3, failing(turn("c", "u"))), times(2, goodTurn)), `turns: 3 of 5`, fixedChats},
@@ -84,7 +92,9 @@ func TestLargeGapCausesOneWarningUntilItsAdviceIsFollowed(t *testing.T) {
 			sends(shopChats, failing(turn("c", "u", failing(call))))},
 		"only an HTTP client":       {sends(shop, outgoingPost), "no spans for LLM calls", sends(shop, call)},
 		"lost context":              {chatting(times(3, turn("c", "u"), agent(call))), "turns without LLM calls.*current span", fixedChats},
-		"turn ends before its call": {chatting(times(3, cannedTurn, call)), "turns without LLM calls.*current span", fixedChats},
+		"turn ends before its call": {chatting(times(3, cannedTurn, call)), endsEarly, fixedChats},
+		"route returns a stream":    {chatting(times(3, request("", turn("c", "u"), call))), endsEarly, fixedChats},
+		"menu bot with a job":       {chatting(times(6, cannedTurn), times(1, call)), "turns without LLM calls", fixedChats},
 		"menu bot":                  {chatting(times(3, request("session.id=c"))), `session.id\).*set gen_ai.conversation.id`, fixedChats},
 		"two services": {twoServices("service.name=agent", 0, call), "another service.*same bot.id and bot.chats=true",
 			twoServices("service.name=agent bot.id=shop bot.chats=true", 0, call)},
@@ -136,6 +146,20 @@ func TestHarmlessGapsCauseNoWarning(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) { requireNoWarning(t, run) })
+	}
+}
+
+func TestToolsInsideTheSpanOfOneRequestCauseNoWarning(t *testing.T) {
+	var pause testSpan
+	for name, first := range map[string]testSpan{
+		"span ends with its tools":       parent(call.attributes, pause, tool("search"), tool("track")),
+		"span ends soon after its tool":  parent(call.attributes, pause, pause, pause, tool("search"), pause),
+		"response requests the tool":     parent(toolRequest.attributes, pause, tool("search"), pause),
+		"tool starts another agent":      parent(call.attributes, pause, tool("transfer_to_agent"), agent(call)),
+		"each request has an inner span": parent(call.attributes, toolRequest, tool("search"), call, pause),
+		"retrieval precedes the request": parent(call.attributes, parent("gen_ai.operation.name=retrieval"), pause),
+	} {
+		t.Run(name, func(t *testing.T) { requireNoWarning(t, sends(shop, times(3, first)...)) })
 	}
 }
 

@@ -144,6 +144,7 @@ func (t *Tracker) Translated(o *traces.Outcome) {
 		}
 	}
 	t.observeSteps(o.Steps, &services, arrival)
+	observeToolLoops(o.Steps, &services, arrival)
 	for i := range o.Events {
 		e := &o.Events[i]
 		if s := services.get(e.Bot); s != nil {

@@ -65,7 +65,7 @@ func TestEachMistakeCausesOneWarningUntilItIsFixed(t *testing.T) {
 	goodTurn := turns.Summary{Asked: true, Answered: true, HasCalls: true}
 	for name, c := range map[string]warningCase{
 		"no name": {sends("", call), "has no name.*OTEL_SERVICE_NAME.*/BOT/CHANNEL", sends(shop, call)},
-		"unknown spans": {sends(shop, times(5, parent("", testSpan{}))...), `no spans for LLM calls.*\(instrumentations: library\).*supports its version`,
+		"unknown spans": {sends(shop, times(5, parent("", testSpan{}))...), `no spans for LLM calls.*\(instrumentations: library\).*tested package`,
 			sends(shop, call)},
 		"agent without calls": {sends(shop, agent()), "no spans for LLM calls", sends(shop, agent(call))},
 		"no tokens":           {sends(shop, callNoTokens), `without token counts.*\(models: m\).*include_usage`, sends(shop, call)},

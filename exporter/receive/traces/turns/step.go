@@ -22,6 +22,7 @@ type Step struct {
 	// These fields serve only diagnostics.
 	purpose       Purpose
 	strayHandover bool
+	afterTurn     bool
 	lateCall      bool
 	lacksCalls    bool
 }

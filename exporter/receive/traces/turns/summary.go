@@ -169,6 +169,7 @@ func findPurposes(done []*node) {
 			continue
 		}
 		n.purpose = n.ownPurpose()
+		n.afterTurn = n.request != nil && n.request.hasTurnBefore(n)
 		if n.hasWaitingParent() {
 			n.purpose = max(n.purpose, n.parent.purpose)
 		}
@@ -195,6 +196,14 @@ func (r *httpRequest) hasTurnWithCalls() bool {
 	turns := r.turns.entries
 	return len(turns) > 0 && turns[0].value.totals.hasCalls
 }
+
+func (r *httpRequest) hasTurnBefore(n *node) bool {
+	turns := r.turns.entries
+	return len(turns) > 0 && turns[0].value.end <= n.Start()
+}
+
+// IsAfterTurn reports whether a span outside any turn has started after the turn of its HTTP request had ended.
+func (s *Step) IsAfterTurn() bool { return s.afterTurn }
 
 // Purpose returns the purpose of a span outside any turn.
 func (s *Step) Purpose() Purpose { return s.purpose }
