@@ -180,5 +180,14 @@ func (s Scope) KPIsExposed(before time.Duration) (string, error) {
 	return s.Of(self.FirstEvent).EachOver("last_over_time", For(before)).Min().PromQL()
 }
 
+// BotsWith returns a query for the bots for which one of the counters was above 0 within the given duration.
+func (s Scope) BotsWith(counters collectors.Count, before time.Duration) (string, error) {
+	var bots []Expr
+	for _, series := range counters.Series {
+		bots = append(bots, s.Series(series).EachOver("max_over_time", For(before)).Max(metric.Bot).Where(">", 0))
+	}
+	return Union(bots...).PromQL()
+}
+
 // Targets returns a query for the time of the first event of each target that exposes KPIs.
 func (s Scope) Targets() (string, error) { return s.Of(self.FirstEvent).Each().PromQL() }

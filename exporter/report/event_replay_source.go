@@ -166,6 +166,7 @@ func (e *Events) describeInput(set *collectors.Set, until time.Time, result *Res
 		}
 	}
 	result.Pairs = pairsOf(set.Families())
+	result.handovers = BotsWithHandovers(set.Families())
 	if e.FromFile || e.ChatLog != nil {
 		result.file = e.describeFile(set, result.Pairs)
 	}

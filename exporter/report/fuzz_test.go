@@ -34,6 +34,8 @@ func (a cannedClient) Do(_ context.Context, r *http.Request) (*http.Response, []
 func (cannedClient) Report(collectors.KPI, time.Duration, string, ...metric.Label) (string, error) {
 	return "x", nil
 }
+func (cannedClient) BotsWith(collectors.Count, time.Duration) (string, error) { return "x", nil }
+
 func (cannedClient) KPIsExposed(time.Duration) (string, error)  { return "x", nil }
 func (cannedClient) Targets() (string, error)                   { return "x", nil }
 func (cannedClient) Alerts(time.Duration, bool) (string, error) { return "x", nil }

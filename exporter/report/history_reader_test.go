@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -26,6 +27,9 @@ func decemberHistory() *HistorySource {
 	for day := 7.125; day < 12; day += 0.25 {
 		sendMessage(set, inDecember(day), "shop", fmt.Sprint(day))
 	}
+	// Without a handover, reports would search all days for one.
+	handover := event.Event{Kind: event.HandoverRequested, ID: "h", Bot: "shop", Channel: "web", Chat: "h", Via: event.ViaTicket}
+	set.Apply(set.Clock(), &handover, nil)
 	return &HistorySource{Files: recorder.Unstored(inDecember(12).UnixNano()), Settings: cfg.Session}
 }
 

@@ -39,9 +39,12 @@ func (h *HistorySource) Read(ctx context.Context, q *Query) (*Result, error) {
 	// Later days can still have visits and ratings that belong to the period. The newest day has all bots and channels.
 	s := &h.Settings
 	needed := streamRange(timetext.TimeRange{From: q.Previous.From, To: q.Period.To.Add(max(s.FeedbackWindow, s.RecontactWindow+s.MaxPast))})
-	var intact []history.File
+	var intact, skipped []history.File
 	for i, f := range files {
 		isNeeded := f.Overlaps(needed) || i == len(files)-1
+		if !isNeeded {
+			skipped = append(skipped, f)
+		}
 		if !isNeeded || r.readFile(f) {
 			intact = append(intact, f)
 		}
@@ -62,6 +65,7 @@ func (h *HistorySource) Read(ctx context.Context, q *Query) (*Result, error) {
 	if r.result.Coverage[0].From.After(first) {
 		r.result.Coverage = slices.Insert(r.result.Coverage, 0, timetext.TimeRange{From: first, To: first})
 	}
+	r.findHandovers(skipped)
 	return r.finish()
 }
 

@@ -40,6 +40,7 @@ func (p *plan) channelTable() *Table {
 	}
 	t := byChannel.botTable(len(byChannel.bots))
 	t.Title = "Channels of " + p.main.bots[0]
+	t.Note = p.main.containmentNote() // the note is about bots, not channels
 	return &t
 }
 

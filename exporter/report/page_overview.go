@@ -20,6 +20,7 @@ type overview struct {
 // card shows a main KPI. It has several figures if the KPI is a list or the report is grouped.
 type card struct {
 	Name, Hint, Target string
+	Note               string // a caveat that must be read with the figures
 	Figures            []figure
 	More               int // the number of figures that only the KPI's section shows
 }
@@ -78,6 +79,9 @@ func (b *pageBuilder) card(rows []Row) card {
 	figures := b.figures(rows)
 	shown := min(len(figures), maxCardFigures)
 	c := card{Name: rows[0].KPI, Hint: rows[0].description, Figures: figures[:shown], More: len(figures) - shown}
+	if rows[0].isOf(collectors.Containment.Name) {
+		c.Note = b.containmentNote()
+	}
 	if !b.isEmptyModule(rows[0].Module) {
 		c.Target = anchor(rows[0].Module)
 	}

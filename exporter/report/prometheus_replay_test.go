@@ -53,6 +53,9 @@ func (w fakeWriter) Report(k collectors.KPI, length time.Duration, users string,
 func (w fakeWriter) KPIsExposed(before time.Duration) (string, error) {
 	return "counted " + before.String(), nil
 }
+func (w fakeWriter) BotsWith(collectors.Count, time.Duration) (string, error) {
+	return "handovers", nil
+}
 func (w fakeWriter) Targets() (string, error) { return "targets", nil }
 func (w fakeWriter) Alerts(length time.Duration, began bool) (string, error) {
 	return fmt.Sprint("alerts ", length, began), nil
@@ -71,6 +74,9 @@ func sample(value float64, labels ...string) *model.Sample {
 // record stores the values of a Result, so that the fake returns them for the corresponding
 // Prometheus queries.
 func (s *fakePrometheus) record(q *Query, a *Result) {
+	for bot := range a.handovers {
+		s.numbers["handovers"] = append(s.numbers["handovers"], sample(1, "bot", bot))
+	}
 	for c, v := range knownCells(a) {
 		k, span := q.KPIs[c.kpi], q.Spans[c.span]
 		query, _ := fakeWriter("").Report(k, span.Length(), q.UserWindow, q.labels(&k)...)
@@ -105,6 +111,8 @@ func (s *fakePrometheus) evaluate(query string, t time.Time) model.Vector {
 	switch {
 	case query == "targets" && s.replicated:
 		return model.Vector{sample(1, "instance", "a"), sample(1, "instance", "b")}
+	case query == "handovers":
+		return s.numbers[query]
 	case query == "vector(0)":
 		return model.Vector{sample(0)}
 	case s.alerts[query] != nil:

@@ -34,6 +34,8 @@ type QueryWriter interface {
 	// KPIsExposed returns a query that has a result if an exporter exposed KPIs within the given
 	// duration before the evaluation time.
 	KPIsExposed(before time.Duration) (string, error)
+	// BotsWith returns a query for the bots for which one of the counters was above 0 within the given duration.
+	BotsWith(counters collectors.Count, before time.Duration) (string, error)
 	// Targets returns a query for the time of the first event of each target that exposes KPIs.
 	Targets() (string, error)
 	// Alerts returns a query for the number of seconds that each alert fired during the period,
@@ -71,6 +73,9 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 		if err := q.Filter.check(result.Pairs); err != nil {
 			return nil, err
 		}
+	}
+	if result.handovers, err = p.botsWithHandovers(ctx, result.sampledPart(q.Period)); err != nil {
+		return nil, err
 	}
 	result.Summary = result.ofSameInput()
 	result.Tables = result.ofSameInput()

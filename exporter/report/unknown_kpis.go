@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -30,9 +31,9 @@ func (e *Events) describeFile(set *collectors.Set, pairs []Pair) *fileInput {
 		if !in.needsEvidence(s) {
 			continue
 		}
-		totals := totalsByBot(set, s.Evidence)
+		hasSignal := botsWith(s.Evidence, set.Families(), set.Clock())
 		for _, p := range pairs {
-			if totals[p.Bot] <= 0 {
+			if !hasSignal[p.Bot] {
 				in.missing[p.Bot] = appendNew(in.missing[p.Bot], s.Name)
 			}
 		}
@@ -56,17 +57,18 @@ func (in *fileInput) needsEvidence(s *collectors.Signal) bool {
 	}
 }
 
-// totalsByBot adds up the current values of the series of c for each bot.
-func totalsByBot(set *collectors.Set, c collectors.Count) map[string]float64 {
-	q := &Query{KPIs: []collectors.KPI{{Numerator: c}}, By: []metric.Label{metric.Bot}}
-	totals := map[string]float64{}
-	l := newLedger(set.Families(), q)
-	for term, sums := range l.read(set.Clock()) {
+// botsWith returns the bots for which a series of the evidence is positive at the given time.
+func botsWith(evidence collectors.Count, families []metric.Family, at int64) map[string]bool {
+	l := newLedger(families, &Query{KPIs: []collectors.KPI{{Numerator: evidence}}, By: []metric.Label{metric.Bot}})
+	bots := map[string]bool{}
+	for term, sums := range l.read(at) {
 		for i, bot := range l.terms[term].groups {
-			totals[bot] += sums[i]
+			if sums[i] > 0 {
+				bots[bot] = true
+			}
 		}
 	}
-	return totals
+	return bots
 }
 
 // lacks reports whether the signal is missing for every bot that matches both the report's filter
@@ -96,10 +98,19 @@ func (r *Report) hasLayout(layout collectors.LogLayout, within Pair) bool {
 	}
 }
 
-// hides reports whether the matching bots lack every signal that would reveal the aspect.
+// hides reports whether the matching bots lack every signal that would reveal the aspect. Only a file can hide an aspect other than
+// handovers.
 func (r *Report) hides(a collectors.Aspect, within Pair) bool {
-	in := r.result.file
-	return in != nil && !slices.ContainsFunc(in.signals, func(s collectors.Signal) bool { return s.Reveals == a && !r.lacks(&s, within) })
+	if in := r.result.file; in != nil {
+		return !slices.ContainsFunc(in.signals, func(s collectors.Signal) bool { return s.Reveals == a && !r.lacks(&s, within) })
+	}
+	if a != collectors.AspectHandover || r.result.handovers == nil {
+		return false
+	}
+	if bot := cmp.Or(within.Bot, r.filter.Bot); bot != "" {
+		return !r.result.handovers[bot]
+	}
+	return len(r.result.handovers) == 0
 }
 
 // missingSignal returns a signal that the KPI needs and that the matching bots lack, or nil.
@@ -170,6 +181,7 @@ func (r *Report) explainUnknown(k *collectors.KPI, rows []Row) {
 // not show. It returns "" if there are no such bots.
 func (r *Report) containmentNote() string {
 	var notes []string
+	withChats := r.botsWithChats()
 	log := r.chatLog()
 	for _, c := range []struct {
 		handovers, fallbacks bool // whether the input hides them
@@ -180,7 +192,7 @@ func (r *Report) containmentNote() string {
 		{false, true, []*collectors.Signal{anyFallbacks}, "no fallbacks", "even if the bot did not understand its last message"},
 		{true, false, []*collectors.Signal{anyHandovers}, "no handovers", "even if its user went on to a human agent"},
 	} {
-		bots := slices.DeleteFunc(slices.Clone(r.bots), func(bot string) bool {
+		bots := slices.DeleteFunc(slices.Clone(withChats), func(bot string) bool {
 			return r.hides(collectors.AspectHandover, Pair{Bot: bot}) != c.handovers ||
 				r.hides(collectors.AspectFallback, Pair{Bot: bot}) != c.fallbacks
 		})
@@ -207,6 +219,20 @@ func (r *Report) containmentNote() string {
 		}
 	}
 	return strings.Join(notes, " ")
+}
+
+// botsWithChats returns the bots that have chats in the period, as opposed to only LLM calls, for example.
+func (r *Report) botsWithChats() []string {
+	hasChats := map[string]bool{}
+	for i := range r.perBot {
+		for n := range r.perBot[i].rows {
+			row := &r.perBot[i].rows[n]
+			if row.Value > 0 && (row.KPI == collectors.Chats.Name || row.KPI == collectors.Containment.Name) {
+				hasChats[row.Group[0]] = true
+			}
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(r.bots), func(bot string) bool { return !hasChats[bot] })
 }
 
 // missingCostsNote names what the money saved could not take into account. It returns "" if the

@@ -31,6 +31,7 @@ type botRow struct {
 	LastEvent                                     time.Time
 	Chats, Users, Containment, HandoverRate, CSAT float64
 	Problems                                      []string
+	hasHandovers                                  bool // see report.BotsWithHandovers
 }
 
 // handoverRate is the name of a KPI. It is looked up in the catalog, so that this package compiles
@@ -52,11 +53,12 @@ func newBotTable(families []metric.Family, problems map[string][]string, service
 	}
 	var table botTable
 	bots := map[string]*botRow{}
+	withHandovers := report.BotsWithHandovers(families)
 	nan := math.NaN()
 	row := func(name string) *botRow {
 		if bots[name] == nil {
 			bots[name] = &botRow{Name: name, Chats: nan, Users: nan, Containment: nan, HandoverRate: nan, CSAT: nan,
-				Problems: problems[name]}
+				Problems: problems[name], hasHandovers: withHandovers[name]}
 		}
 		return bots[name]
 	}
@@ -99,6 +101,17 @@ func newBotTable(families []metric.Family, problems map[string][]string, service
 	return table, nil
 }
 
+// WithoutHandovers names the listed bots that have a containment rate, but have never reported a handover.
+func (t botTable) WithoutHandovers() string {
+	var names []string
+	for _, b := range t.Rows {
+		if !b.hasHandovers && !math.IsNaN(b.Containment) {
+			names = append(names, b.Name)
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
 // traceProblem is the problem of a bot whose traces have a warning.
 const traceProblem = "Traces"
 
@@ -119,8 +132,7 @@ func (b *botRow) applyTraces(r *tracesummary.Report) {
 		return
 	}
 	// Until a handover is counted, nothing shows that the traces would reveal one.
-	hasHandovers := b.HandoverRate > 0 || r.Counts.Handovers > 0
-	if !hasHandovers {
+	if !b.hasHandovers && r.Counts.Handovers == 0 {
 		b.HandoverRate = math.NaN()
 		b.Containment = math.NaN()
 	}

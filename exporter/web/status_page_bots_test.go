@@ -129,7 +129,7 @@ func TestTracesSupportOnlyTheKPIsThatTheyHaveShown(t *testing.T) {
 		{tracesummary.Counts{Chats: 1, Users: 1, Handovers: 1}, 0, "3 0.5 0"},
 		{tracesummary.Counts{}, 0.1, "3 0.5 0.1"},
 	} {
-		b := botRow{Name: "shop", Users: 3, Containment: 0.5, HandoverRate: c.handoverRate}
+		b := botRow{Name: "shop", Users: 3, Containment: 0.5, HandoverRate: c.handoverRate, hasHandovers: c.handoverRate > 0}
 		r := tracesummary.Report{Warnings: make([]tracesummary.Warning, 1)}
 		r.Counts = c.counts
 		b.applyTraces(&r)

@@ -103,7 +103,9 @@ func TestKPIsThatTracesCannotSupportAreUnknown(t *testing.T) {
 					messages = append(messages, stream.Message{Data: e.AppendJSON(nil, "")})
 				}
 			}
-			row := regexp.MustCompile(`<td data-label="Chats">.*`).FindString(statusPageAfter(t, messages...))
+			page := statusPageAfter(t, messages...)
+			require.Equal(t, c.source != traced, strings.Contains(page, "shows no handovers for shop,"), "a rate without handovers needs a note")
+			row := regexp.MustCompile(`<td data-label="Chats">.*`).FindString(page)
 			cells := strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(row, " "))
 			require.Equal(t, c.want, strings.Join(cells, " "))
 		})
