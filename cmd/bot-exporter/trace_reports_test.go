@@ -4,11 +4,14 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -103,4 +106,45 @@ func TestWarningsOfSeparateReceiversReachTheExporterAndCheck(t *testing.T) {
 	d.Until("the warning is gone", func() bool { return shows(d, "/", "1 chat, 1 user, 1 user message") && !shows(d, "/", "Warning:") })
 	require.False(t, shows(d, "/", "secret"))
 	require.Zero(t, d.value("bot_events_rejected_total"))
+}
+
+func TestReportsShowTheWarningsAboutTraces(t *testing.T) {
+	testutil.Slow(t)
+	const warning = "service sends no user ID"
+	url, nc := startBroker(t)
+	js, err := nc.JetStream()
+	require.NoError(t, err)
+	summary := tracesummary.Summary{Receiver: "r", Service: "shop", ChatMode: tracesummary.ChatsEnabled,
+		Evidence: map[tracesummary.Check]tracesummary.Evidence{tracesummary.NoUser: {Failures: 1, Results: 1, Settled: true}}}
+	header, err := summary.Encode()
+	require.NoError(t, err)
+	for _, m := range []*nats.Msg{
+		{Data: []byte(`{"specversion":"1.0","type":"bot.message.bot","source":"/","id":"1","data":{"bot":"shop","channel":"web","chat":"c"}}`)},
+		{Header: header},
+	} {
+		m.Subject = "bot.events.shop.web"
+		_, err := js.PublishMsg(m)
+		require.NoError(t, err)
+	}
+	dir := t.TempDir()
+	d := startServe(t, "--nats.url="+url, "--storage.path="+dir)
+	d.waitForSequence(2)
+	_, page := d.Get("/report?from=yesterday")
+	require.Equal(t, 1, strings.Count(page, warning))
+	require.Zero(t, d.Stop(syscall.SIGTERM))
+
+	for source, args := range map[string][]string{
+		"The stream starts":             {"--nats.url=" + url},
+		"The exporter's history starts": {"--nats.url=" + url, "--storage.path=" + dir},
+	} {
+		t.Run(source, func(t *testing.T) {
+			var out string
+			proctest.Until(t, "the period, which ends at a full second, has data", func() bool {
+				_, out, _ = runCommand(t, "", append([]string{"report", "--from=yesterday"}, args...)...)
+				return out != ""
+			}, d.Err.String)
+			require.Contains(t, out, source)
+			require.Equal(t, 1, strings.Count(out, warning))
+		})
+	}
 }

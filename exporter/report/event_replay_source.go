@@ -9,6 +9,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -26,6 +27,8 @@ type Events struct {
 	// Notes, if set, is called after Run. It returns a description of the input and the warnings about
 	// it, as plain text.
 	Notes func() (about, warnings []string)
+	// Traces, if set, is called after Run. It returns the findings about traces that were current at the end of the input.
+	Traces func() []tracesummary.Report
 	// Expired, if set, is called after Run. It reports whether the stream has lost its oldest events.
 	Expired func() bool
 
@@ -174,6 +177,9 @@ func (e *Events) describeInput(set *collectors.Set, until time.Time, result *Res
 		result.expired = newExpiry(result.Coverage[0].From, &e.Config.Session)
 	}
 	result.userRetention = e.Config.Session.Retention
+	if e.Traces != nil {
+		result.traces = e.Traces()
+	}
 	if e.Notes != nil {
 		result.About, result.Warnings = e.Notes()
 	}

@@ -101,7 +101,7 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 	b.Bots, b.Channels = botsAndChannels(b.result.Pairs)
 	b.Releases = b.releases()
 	b.channels = p.channelTable()
-	b.Warnings = b.collectWarnings()
+	b.Warnings = append(b.collectWarnings(), b.traceWarnings(slices.Concat(o.Traces, b.result.traces))...)
 	if b.perBot != nil && !o.RowsOnly {
 		b.findings = b.significantChanges()
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 )
 
@@ -39,6 +40,8 @@ type Options struct {
 	RowsOnly bool
 	// Partition is the partition whose events the source has, if it lacks the other partitions.
 	Partition partition.Partition
+	// Traces has the current findings about the traces of each service, unless the source finds them itself, as Events does.
+	Traces []tracesummary.Report
 
 	headlines bool // report only each module's headline KPIs
 }

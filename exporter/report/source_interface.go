@@ -10,6 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -105,6 +106,7 @@ type Result struct {
 	Pairs           []Pair
 	mergeNotes      []string                         // say which Prometheus targets were merged
 	About, Warnings []string                         // a description of the input and the warnings about it, as plain text
+	traces          []tracesummary.Report            // see Events.Traces
 	handovers       map[string]bool                  // see BotsWithHandovers; nil if unknown
 	file            *fileInput                       // nil unless the events come from a file
 	expired         *expiry                          // nil unless the events come from a stream that has lost its oldest events

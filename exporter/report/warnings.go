@@ -9,6 +9,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -18,13 +19,32 @@ const (
 	roundedPeriod = "The period was rounded to the nearest quarter of an hour, which is the resolution of the exporter's history."
 )
 
-// collectWarnings returns Report.Warnings. The rows must have been added.
+// collectWarnings returns the warnings about the source. The rows must have been added.
 func (r *Report) collectWarnings() []string {
 	list := []string{
 		r.lateStartNote(), r.earlyEndNote(), r.expiryNote(), r.holesNote(), r.lostMessagesNote(), r.stallNote(), r.forgottenUsersNote(),
 		r.otherZoneNote(), r.missingWindowNote(), r.roundingNote(), r.rejectedEventsNote(), r.clampedEventsNote(), r.partitionNote(),
 	}
 	return nonEmpty(append(list, r.result.Warnings...))
+}
+
+// traceWarnings returns the warnings that the status page shows for the traces of the report's bots. A report without a filter also
+// covers the services for which nothing was counted.
+func (r *Report) traceWarnings(services []tracesummary.Report) (list []string) {
+	const maxListed = 10
+	for i := range services {
+		s := &services[i]
+		if r.filter != (Pair{}) && !slices.Contains(r.bots, s.Service) {
+			continue
+		}
+		for _, w := range s.Warnings {
+			list = append(list, fmt.Sprintf("Latest traces of %q: %s.", s.Service, w))
+		}
+	}
+	if more := len(list) - maxListed; more > 0 {
+		list = append(list[:maxListed], fmt.Sprintf("Further warnings about traces (%d) are in the reports on single bots.", more))
+	}
+	return list
 }
 
 func nonEmpty(texts []string) []string {

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -143,4 +144,23 @@ func TestKPIThatIsUnknownInAllGroupsGetsOneRowWithoutAGroup(t *testing.T) {
 	unknown := rowsOfKPI(kpis, "Containment rate")
 	require.Len(t, unknown, 1)
 	require.Empty(t, unknown[0].Group)
+}
+
+func TestTraceWarningsFollowTheFilterAndAreLimited(t *testing.T) {
+	service := func(name string, warnings int) tracesummary.Report {
+		r := tracesummary.Report{Summary: tracesummary.Summary{Service: name}}
+		for range warnings {
+			r.Warnings = append(r.Warnings, tracesummary.Warning{Problem: "problem", Remedy: "remedy"})
+		}
+		return r
+	}
+	warnings := func(bot string) []string {
+		return questionsAndAnswers().report(t, func(_ *Events, o *Options) {
+			o.Bot = bot
+			o.Traces = []tracesummary.Report{service("uncounted", 11), service("shop", 1)}
+		}).Warnings
+	}
+	require.Equal(t, []string{`Latest traces of "shop": problem; remedy.`}, warnings("shop"))
+	require.Equal(t, []string{`Latest traces of "uncounted": problem; remedy.`,
+		"Further warnings about traces (2) are in the reports on single bots."}, warnings("")[9:])
 }

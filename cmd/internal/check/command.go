@@ -255,13 +255,11 @@ func (c *checker) checkStream(ctx context.Context, connection jetstream.Config, 
 			return
 		}
 		e, valid := c.checkMessage(where, eventfile.Message{Stored: m.Time, Header: m.Header, Payload: m.Data})
-		switch {
-		case !valid:
-		case e.IsTick():
-			summaries.AddMessage(m.Header, m.Time)
-		case mistakes.IsChatEvent(&e):
-			summaries.AddChatEvent(e.Bot)
-		case strings.HasPrefix(e.Source, mistakes.TraceSourcePrefix):
+		if !valid {
+			return
+		}
+		summaries.Observe(&e, m.Header, m.Time)
+		if strings.HasPrefix(e.Source, mistakes.TraceSourcePrefix) {
 			c.tracedEvents = c.tracedEvents || time.Since(time.Unix(0, m.Time)) < tracesummary.Retention
 		}
 	}

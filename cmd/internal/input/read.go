@@ -15,6 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -37,6 +38,7 @@ type ReadResult struct {
 	Expired    bool      // the stream has lost its oldest messages
 	StreamSize uint64    // number of messages in the stream; 0 for a file
 	Warnings   []string
+	Traces     []tracesummary.Report // nil for a file
 	rejections count.DatedRejections
 }
 
@@ -93,6 +95,7 @@ func (in *Events) readStream(ctx context.Context, set *collectors.Set, o ReadOpt
 	defer disconnect()
 	counted, err := count.Stream(ctx, in.Config, set, source, in.Log.Logger, o.StreamOptions)
 	read := ReadResult{Until: counted.Opened, Expired: counted.Expired, StreamSize: max(all.Load(), o.Extent.Messages)}
+	read.Traces = counted.Traces
 	read.rejections = counted.Dated
 	if err == nil && allRejected(set) {
 		err = fmt.Errorf("stream %s has %w; %s", in.Stream.Stream, ErrNoValidEvents, in.rejectionHint(read.StreamSize))

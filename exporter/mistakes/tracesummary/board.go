@@ -8,6 +8,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/bounded"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 )
 
 // maxEntries limits the number of summaries on a Board, of which there is one for each receiver and service.
@@ -36,6 +37,16 @@ func (b *Board) Add(s Summary, at time.Time) {
 func (b *Board) AddMessage(header map[string][]string, stored int64) {
 	if s, ok := decode(header); ok {
 		b.Add(s, time.Unix(0, stored))
+	}
+}
+
+// Observe calls AddMessage or AddChatEvent as a valid event and the headers of its message require.
+func (b *Board) Observe(e *event.Event, header map[string][]string, stored int64) {
+	switch {
+	case e.IsTick():
+		b.AddMessage(header, stored)
+	case mistakes.IsChatEvent(e):
+		b.AddChatEvent(e.Bot)
 	}
 }
 

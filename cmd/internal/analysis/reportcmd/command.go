@@ -18,6 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
@@ -201,7 +202,8 @@ func reportSource(in *input.Events, o input.ReadOptions) *report.Events {
 			reader = in.WithoutLog() // The report may read the events again, which must not repeat the warnings.
 			return read.Until, err
 		},
-		Notes: func() (about, warnings []string) { return nil, last.Warnings },
+		Notes:  func() (about, warnings []string) { return nil, last.Warnings },
+		Traces: func() []tracesummary.Report { return last.Traces },
 	}
 	if in.File == nil {
 		source.Expired = func() bool { return last.Expired }

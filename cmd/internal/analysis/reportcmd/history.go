@@ -9,17 +9,21 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // historySource returns the history of the exporter with the given data directory, if the report should read it instead of
-// the stream. Otherwise, it returns nil. If the report covers that exporter's stream, historySource sets o.Partition.
+// the stream. Otherwise, it returns nil. If the report covers that exporter's stream, historySource sets o.Partition. It sets o.Traces
+// if it returns the history.
 func historySource(ctx context.Context, in *input.Events, storagePath string, o *report.Options) *report.HistorySource {
 	const skipped = "reading the stream instead of the exporter's history"
 	if storagePath == "" || in.File != nil {
@@ -74,7 +78,25 @@ func historySource(ctx context.Context, in *input.Events, storagePath string, o 
 		in.Log.Info(skipped, "reason", "the stream is more precise or more complete for this period")
 		return nil
 	}
+	if streamErr == nil && extent.Messages > 0 {
+		o.Traces = latestTraces(ctx, in, extent)
+	}
 	return source
+}
+
+// latestTraces reads the findings about traces, which the history lacks, from the end of the stream.
+func latestTraces(ctx context.Context, in *input.Events, extent stream.Extent) []tracesummary.Report {
+	const maxMessages = 100_000 // at the stream's average rate, so that the report stays fast
+	share := min(1, maxMessages/float64(extent.Messages))
+	window := min(tracesummary.Retention, time.Duration(share*float64(extent.To.Sub(extent.From))))
+	o := input.ReadOptions{Extent: extent}
+	o.Ranges = []timetext.TimeRange{{From: extent.To.Add(-window)}}
+	o.Progress = func(_, _ uint64) {}
+	read, err := in.WithoutLog().Read(ctx, collectors.New(in.Config.KPIs), o)
+	if err != nil {
+		in.Log.Info("failed to read the warnings about traces", "err", err)
+	}
+	return read.Traces
 }
 
 // endOfPause returns the end of the pause that follows a checkpoint's last message, which a report must not take for missing

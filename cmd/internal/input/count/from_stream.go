@@ -10,6 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/mapping"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -41,6 +42,7 @@ type StreamResult struct {
 	Opened  time.Time // when the stream was first opened
 	Expired bool      // the stream no longer has its oldest messages
 	Dated   DatedRejections
+	Traces  []tracesummary.Report // the findings about traces, as of the last message
 }
 
 // TooLargeError indicates that a stream exceeds StreamOptions.MaxMessages.
@@ -71,6 +73,7 @@ func Stream(ctx context.Context, cfg config.Config, set *collectors.Set, source 
 		var tooLarge *TooLargeError
 		switch {
 		case err == nil:
+			s.result.Traces = s.traces.Reports(time.Unix(0, set.Clock()))
 			return s.result, nil
 		case ctx.Err() != nil:
 			return s.result, context.Cause(ctx)
@@ -104,6 +107,7 @@ type streamReader struct {
 	source   stream.Source
 	position stream.Position
 	result   StreamResult
+	traces   tracesummary.Board
 	last     uint64 // sequence number of the last message to read, in the stream or in the current segment
 	skipped  uint64 // how many sequence numbers before the position were not to be read
 	total    uint64 // how many sequence numbers are to be read
@@ -187,6 +191,8 @@ func (s *streamReader) apply(m *stream.Message) {
 		s.set.Apply(m.Time, &r.Event, r.Reject)
 		if r.Reject != nil {
 			s.result.Dated.add(s.set.Clock(), r.Reject)
+		} else {
+			s.traces.Observe(&r.Event, m.Header, m.Time)
 		}
 	}
 }
