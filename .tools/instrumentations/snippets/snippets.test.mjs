@@ -6,11 +6,12 @@
 // guide's helpers, its second turn also calls a tool that fails, and then the handover tool.
 import assert from 'node:assert/strict'
 import {execFile, spawn} from 'node:child_process'
-import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
+import {copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {createServer} from 'node:http'
 import {after, test} from 'node:test'
 import {setTimeout} from 'node:timers/promises'
 import {promisify} from 'node:util'
+import {answer} from '../mock.mjs'
 import {traces} from '../otlp.mjs'
 
 const deployFile = path => readFileSync(`../../../deploy/${path}`, 'utf8')
@@ -35,11 +36,18 @@ const fill = (name, parts = {}) =>
   write(name, readFileSync(`${name}.tmpl`, 'utf8').replace(/{{(.*?)}}/g, (_, text) => parts[text] ?? snippet(text)))
 
 const backendSpans = {} // number of spans by service name
+const llmCalls = [] // the calls that the mock LLM API has answered
 const server = createServer(async (request, response) => {
   const body = Buffer.concat(await request.toArray())
   if (request.url.startsWith('/api/public/v2/prompts/')) {
     const prompt = {name: 'greeting', type: 'text', prompt: 'Hello', version: 1, config: {}, labels: [], tags: []}
     return response.setHeader('Content-Type', 'application/json').end(JSON.stringify(prompt))
+  }
+  if (request.url.endsWith('/chat/completions')) {
+    const {status, json, events} = answer(request.url, JSON.parse(body), llmCalls)
+    if (!events) return response.writeHead(status, {'Content-Type': 'application/json'}).end(JSON.stringify(json))
+    const lines = events.map(event => `data: ${typeof event === 'string' ? event : JSON.stringify(event)}\n\n`)
+    return response.setHeader('Content-Type', 'text/event-stream').end(lines.join(''))
   }
   for (const {resource, scopeSpans} of traces(body, request.headers['content-encoding']).resourceSpans) {
     const service = resource.attributes.find(attribute => attribute.key === 'service.name').value.stringValue
@@ -103,7 +111,10 @@ const expectNoWarning = (service, text) => eventually(async () => {
   assert.doesNotMatch(summary, /Warning:/)
 })
 
-const python = (setup, finish = '') => ['build/python/bin/python', fill('agent.py', {setup: setup.map(snippet).join('\n'), finish})]
+// The guide describes how to derive the synchronous form of stream_turn.
+const synchronous = snippet('def stream_turn').match(/def stream_turn.*span.end\(\)/s)[0].replace('await anext', 'next')
+const python = (setup, finish = '') =>
+  ['build/python/bin/python', fill('agent.py', {setup: setup.map(snippet).join('\n'), finish, 'synchronous stream_turn': synchronous})]
 const node = (setup, finish = '') => [process.execPath, fill('agent.mjs', {setup: setup.map(snippet).join('\n'), finish})]
 const instrumented = command => ['build/python/bin/opentelemetry-instrument', ...command]
 const otlp = {
@@ -166,5 +177,45 @@ for (const bot of withoutBackend) {
     const {stderr} = await run('unknown_service', env, ...command)
     assert.doesNotMatch(stderr, /API error|Failed to export|Error ingesting/i)
     await expectMetrics(bot, {'bot_feedback_total rating="positive"': 2, bot_csat_score_sum: 4, bot_evaluations_total: 2})
+  })
+}
+
+// Each word of a message causes one LLM call.
+const messages = [['c-1', 'hello'], ['c-1', 'two calls'], ['c-2', 'fail']].map(([chat, text]) => ({chat, user: 'u-1', text}))
+
+// startWithOpenAI runs the guide's variables and start command in the environments that install-openai has created.
+function startWithOpenAI(bot, command) {
+  llmCalls.length = 0
+  const variables = snippet('export OTEL_SERVICE_NAME').replace('parcels', bot) + snippet('export OTEL_EXPORTER_OTLP_TRACES_HEADERS')
+  const env = environment(bot, {PATH: `bin:${process.env.PATH}`, TOKEN: token, OPENAI_BASE_URL: `${backend}/v1`, OPENAI_API_KEY: 'key'})
+  daemons.push(spawn('sh', ['-c', `${variables}exec ${command}`], {cwd: 'build/openai', env, stdio: 'ignore'}))
+}
+
+async function expectOpenAICalls(bot) {
+  await expectMetrics(bot, {'bot_llm_calls_total error=""': 3, bot_llm_input_tokens_total: 306, bot_llm_output_tokens_total: 36})
+  await expectNoWarning(bot, '3 user messages')
+}
+
+test('openai-fastapi: the setup commands and the streaming route count all turns', async () => {
+  const port = 4402
+  copyFileSync(fill('openai-fastapi.py', {port}), 'build/openai/agent.py')
+  startWithOpenAI('openai-fastapi', snippet('opentelemetry-instrument python'))
+  await eventually(() => fetch(`http://127.0.0.1:${port}`))
+  const replies = []
+  for (const message of messages) {
+    const request = {method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify(message)}
+    replies.push(await fetch(`http://127.0.0.1:${port}/chat`, request).then(response => response.text()).catch(() => 'aborted'))
+  }
+  assert.deepEqual(replies, ['It is sunny.', 'It is sunny.It is sunny.', 'aborted'])
+  await expectOpenAICalls('openai-fastapi')
+})
+
+for (const extension of ['mjs', 'cjs']) {
+  test(`openai-${extension}: the setup commands count all turns`, async () => {
+    let program = readFileSync(fill('openai.js', {messages: JSON.stringify(messages)}), 'utf8')
+    if (extension === 'cjs') program = program.replace(/^import (.*) from (.*);/gm, 'const $1 = require($2);')
+    writeFileSync(`build/openai/agent.${extension}`, program)
+    startWithOpenAI(`openai-${extension}`, snippet('node --import').replace('agent.js', `agent.${extension}`))
+    await expectOpenAICalls(`openai-${extension}`)
   })
 }
