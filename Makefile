@@ -161,10 +161,11 @@ demo: go ## Run the exporter with two simulated bots, and print the address of t
 	@exec bin/bot-exporter demo
 
 # Prometheus stores its data in bin. This build has no web UI, because the published Go module lacks the assets.
+ALERT_FILES = $(filter-out %/bot-recorded.yml,$(wildcard deploy/prometheus/rules/*.yml))
 .PHONY: prometheus
-prometheus: $(TOOLS)/prometheus ## Run a Prometheus that has all rules and scrapes the exporter at 127.0.0.1:9850
+prometheus: $(TOOLS)/prometheus ## Run a Prometheus that has the alerts and scrapes the exporter at 127.0.0.1:9850
 	@mkdir -p bin/prometheus
-	@printf '%s\n' 'global: {scrape_interval: 15s}' 'rule_files: [$(CURDIR)/deploy/prometheus/rules/*.yml]' 'scrape_configs:' \
+	@printf '%s\n' 'global: {scrape_interval: 15s}' 'rule_files:' $(ALERT_FILES:%='  - $(CURDIR)/%') 'scrape_configs:' \
 	  '  - {job_name: bot-exporter, honor_labels: true, static_configs: [{targets: ["127.0.0.1:9850"]}]}' > bin/prometheus/prometheus.yml
 	@exec $(TOOLS)/prometheus --config.file=bin/prometheus/prometheus.yml --storage.tsdb.path=bin/prometheus/data --web.listen-address=127.0.0.1:9090
 
