@@ -23,7 +23,7 @@ const outageRate = 0.1
 const outageSuffix = " (" + string(outageWindow) + ")"
 
 // incidentSuffix ends the legend of the latest rate of a subject with an open incident.
-const incidentSuffix = " (now)"
+const incidentSuffix = " (last " + string(smoothing) + ")"
 
 // errorRateChart charts the error rate that a baseline learns, with one line for each bot and each value of the
 // given labels that has had errors.
