@@ -354,7 +354,7 @@ $(TOOLS)/collector: $(call pinned_by,collector) .tools/collector/main.go
 
 # This target produces the figures in deploy/docs/reference/capacity.md.
 .PHONY: bench
-bench: $(TOOLS)/nats-server $(TOOLS)/bento ## Measure speed, freshness, scrapes and memory
+bench: $(TOOLS)/nats-server $(TOOLS)/bento $(TOOLS)/prometheus ## Measure speed, freshness, scrapes and memory
 	$(GO) test -run '^$$' -bench 'Speed|Restore' -benchtime 3x ./deploy/test/deploytest
 	BENTO=$(TOOLS)/bento $(GO) test -run '^$$' -bench Mapping -benchtime 1x ./deploy/test/deploytest
 	$(GO) test -run '^$$' -bench Freshness -benchtime 1000x ./deploy/test/deploytest
@@ -365,6 +365,7 @@ bench: $(TOOLS)/nats-server $(TOOLS)/bento ## Measure speed, freshness, scrapes 
 	$(GO) test -run '^$$' -bench 'LargeChatLog|LastHour' -benchtime 1x -timeout 30m ./cmd/bot-exporter
 	$(GO) test -run '^$$' -bench WhyOnLargeStream -benchtime 1x -timeout 30m ./cmd/bot-exporter
 	$(GO) test -run '^$$' -bench 'Scrape$$/^100000$$' ./exporter/web
+	PROMETHEUS=$(TOOLS)/prometheus $(GO) test -run '^$$' -bench DashboardWeek -benchtime 1x -timeout 30m ./cmd/bot-dashboards
 	$(GO) test -run '^$$' -bench Encoders ./exporter/expose
 	$(GO) test -run '^$$' -bench Receive -benchtime 20000x ./exporter/receive
 	NATS_SERVER=$< $(GO) test -run '^$$' -bench Chats -benchtime 1x -timeout 30m ./exporter/receive
