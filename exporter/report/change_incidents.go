@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
 )
 
 // Standard deviations by which a KPI must be worse than usual.
@@ -90,9 +91,9 @@ func (s *incidentSearch) hadIncident(span int) bool {
 	if s.usual.cases == 0 || !s.hasOutlierIn(t.spans[span]) {
 		return false
 	}
-	isModerate := s.isTraffic() || s.factor(s.spans[span], s.usual) < maxWeeklyFactor
+	isModerate := s.isTraffic() || s.factor(s.spans[span], s.usual) < calendar.MaxFactor(false)
 	mayBeDailyRhythm := t.step != Day && isModerate
-	isQuietAnyway := s.isTraffic() && isWeekend(t.spans[span].From)
+	isQuietAnyway := s.isTraffic() && s.weekend.Contains(t.spans[span].From)
 	return !mayBeDailyRhythm && !isQuietAnyway
 }
 
@@ -183,9 +184,39 @@ func (s *incidentSearch) test(steps stepRange) incident {
 	}
 	// A counterpart with few cases does not differ clearly from anything, so it must also be worse than usual.
 	wasWorse := s.direction*s.rise(sameTimes, found.before) >= slightlyWorse
-	isModerate := s.factor(found.now, found.before) < maxWeeklyFactor
-	if wasWorse && isModerate && fromSameTimes < clearlyWorse {
+	onWeekend := s.mayBeUsualWeekend(steps)
+	isModerate := s.factor(found.now, found.before) < calendar.MaxFactor(onWeekend)
+	recurs := wasWorse && fromSameTimes < clearlyWorse
+	if isModerate && (recurs || onWeekend && s.isLikeOtherDaysOff(found)) {
 		return incident{}
 	}
 	return found
+}
+
+// mayBeUsualWeekend reports whether all steps are days off, and none of them stands out from the others as an outage would.
+func (s *incidentSearch) mayBeUsualWeekend(steps stepRange) bool {
+	all := sumOf(s.spans[steps.first:steps.end])
+	for i := steps.first; i < steps.end; i++ {
+		day := s.spans[i]
+		excess := min(s.direction*s.rise(day, all.minus(day)), s.direction*s.rise(day, s.counterpart(i)))
+		if !s.timeline.isDayOff(s.kpiSeries, i) || excess >= outlierDeviations {
+			return false
+		}
+	}
+	return true
+}
+
+// isLikeOtherDaysOff reports whether the other ordinary days off were about as bad as an incident. They stand in for a previous
+// weekend that is unknown or had an outage.
+func (s *incidentSearch) isLikeOtherDaysOff(found incident) bool {
+	t := s.timeline
+	var others observation
+	for _, i := range t.days {
+		isInIncident := found.first <= i && i < found.end
+		if !isInIncident && t.isDayOff(s.kpiSeries, i) && !s.hasOutlierIn(t.spans[i]) {
+			others = others.plus(s.spans[i])
+		}
+	}
+	wereWorse := s.direction*s.rise(others, found.before) >= clearlyWorse
+	return !s.isTraffic() && wereWorse && s.direction*s.rise(found.now, others) < outlierDeviations
 }

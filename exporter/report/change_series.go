@@ -5,6 +5,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -21,6 +22,7 @@ type kpiSeries struct {
 	spans       []observation // for each span of the timeline
 	lastChats   observation   // the step in which a file ends, if that is too distorted to be among the spans
 
+	weekend  calendar.Weekend
 	usual    observation          // what the period is compared with; empty if before is empty
 	outliers []timetext.TimeRange // the earlier incidents, oldest first
 }
@@ -28,6 +30,16 @@ type kpiSeries struct {
 func (s *kpiSeries) bot() string { return s.row.Group[0] }
 
 func (s *kpiSeries) isTraffic() bool { return s.kpi.Unit == collectors.UnitCount }
+
+// sibling returns the same bot's series of a KPI, or nil.
+func (s *kpiSeries) sibling(all []*kpiSeries, k *collectors.KPI) *kpiSeries {
+	for _, other := range all {
+		if other.kpi.Name == k.Name && other.bot() == s.bot() {
+			return other
+		}
+	}
+	return nil
+}
 
 // rise returns by how many standard deviations the KPI has risen.
 func (s *kpiSeries) rise(now, before observation) float64 {
@@ -91,6 +103,12 @@ func (r *Report) allSeries() (list []*kpiSeries) {
 		}
 		if len(list)-first > 1 && len(k.GroupBy) == 0 {
 			list = append(list, totalSeries(list[first:]))
+		}
+	}
+	for _, s := range list {
+		// The chats themselves keep the default, because an earlier loss of traffic must not pass for days off.
+		if chats := s.sibling(list, &collectors.Chats); chats != nil && s != chats {
+			r.timeline.findWeekend(s, chats)
 		}
 	}
 	r.timeline.estimateSwings(list)
@@ -177,18 +195,34 @@ func (s *kpiSeries) shown(o observation) float64 {
 	return o.value()
 }
 
+// ordinaryDays returns the days without an earlier incident, oldest first. Days off that differ greatly come last, so that the
+// change at each weekend does not count as a swing.
+func (t *timeline) ordinaryDays(s *kpiSeries) (days []observation) {
+	const minFactor = 2
+	var working, off []observation
+	for _, i := range t.days {
+		if s.hasOutlierIn(t.spans[i]) {
+			continue
+		}
+		days = append(days, s.spans[i])
+		if t.isDayOff(s, i) {
+			off = append(off, s.spans[i])
+		} else {
+			working = append(working, s.spans[i])
+		}
+	}
+	if !s.isTraffic() && s.factor(sumOf(working), sumOf(off)) >= minFactor {
+		return append(working, off...)
+	}
+	return days
+}
+
 // estimateSwings sets the swing of each series. A few days say little about one KPI, so each KPI is assumed to swing at least as
 // much as all KPIs of its bot do together.
 func (t *timeline) estimateSwings(list []*kpiSeries) {
 	shiftsOfBot := map[string][]dailyShift{}
 	for _, s := range list {
-		var days []observation
-		for _, span := range t.days {
-			if !s.hasOutlierIn(t.spans[span]) {
-				days = append(days, s.spans[span])
-			}
-		}
-		shifts := dailyShifts(s.scale, days)
+		shifts := dailyShifts(s.scale, t.ordinaryDays(s))
 		s.swing = estimateSwing(shifts, 2) // The few days of a small bot often vary more than expected.
 		if s.isTraffic() {
 			s.swing = max(s.swing, minTrafficSwing)

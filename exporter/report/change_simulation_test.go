@@ -7,6 +7,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -32,15 +33,17 @@ var usualKPIs = map[string]struct{ perChat, usual float64 }{
 type swingingBots struct {
 	random      *rand.Rand
 	bots        int
-	swings      [2]float64 // the range of the bots' standard deviations from day to day
-	chatsPerDay float64    // if 0, each bot has between 100 and 100,000
+	swings      [2]float64              // the range of the bots' standard deviations from day to day
+	chatsPerDay float64                 // if 0, each bot has between 100 and 100,000
+	traffic     func(time.Time) float64 // if nil, the traffic and the odds have random rhythms
+	shift       int                     // the days by which the weekend comes before Saturday and Sunday
 	fault       func(bot int, kpi string, at time.Time) (factor float64)
 }
 
 func byTimeOfWeek(office, night, weekend float64) func(time.Time) float64 {
 	return func(at time.Time) float64 {
 		switch {
-		case isWeekend(at):
+		case at.Weekday() == time.Saturday || at.Weekday() == time.Sunday:
 			return weekend
 		case at.Hour() >= 8 && at.Hour() < 16:
 			return office
@@ -102,6 +105,10 @@ func (s swingingBots) simulateBot(bot int, q *Query, result *Result) {
 	swing := s.swings[0] + (s.swings[1]-s.swings[0])*s.random.Float64()
 	traffic := trafficRhythms[s.random.IntN(len(trafficRhythms))]
 	odds := oddsRhythms[s.random.IntN(len(oddsRhythms))]
+	if s.traffic != nil {
+		traffic = s.traffic
+		odds = oddsRhythms[0]
+	}
 	step := 8 * time.Hour
 	if q.Period.Length() <= 24*time.Hour {
 		step = time.Hour
@@ -118,11 +125,12 @@ func (s swingingBots) simulateBot(bot int, q *Query, result *Result) {
 				chats = size * step.Hours() / 24 * (1 + 0.08*s.random.NormFloat64())
 				ofDay = math.Exp(swing * s.random.NormFloat64())
 			}
-			factor := ofDay * odds(at)
+			inWeek := at.AddDate(0, 0, s.shift)
+			factor := ofDay * odds(inWeek)
 			if s.fault != nil {
 				factor *= s.fault(bot, k.Name, at)
 			}
-			sum, n := s.draw(k, chats*traffic(at), factor)
+			sum, n := s.draw(k, chats*traffic(inWeek), factor)
 			sums = append(sums, sums[len(sums)-1]+sum)
 			cases = append(cases, cases[len(cases)-1]+n)
 		}
@@ -178,6 +186,51 @@ func TestUneventfulPeriodsRarelyHaveAFinding(t *testing.T) {
 				reports += runs
 				allFlagged += flagged
 			}
+		}
+	}
+	assert.LessOrEqual(t, 100*allFlagged, 5*reports)
+}
+
+// The days off are shifted through the week. Friday and Saturday must be recognized even if they are as busy as other days.
+func TestBadWeekendsAreListedOnlyIfTheyHaveAnOutage(t *testing.T) {
+	testutil.Slow(t)
+	runs, random := simulationSettings(t)
+	var reports, allFlagged int
+	for _, c := range []struct {
+		shift         int
+		traffic, odds float64
+	}{{0, 0.3, 4}, {0, 0.3, 6}, {0, 1, 5}, {1, 0.3, 5}, {1, 1, 5}, {2, 0.5, 5}, {5, 0.3, 5}, {-1, 0.3, 5}} {
+		healthy := swingingBots{
+			random: random, bots: 1, swings: [2]float64{0.08, 0.08}, chatsPerDay: 1000,
+			shift: c.shift, traffic: byTimeOfWeek(1, 1, c.traffic),
+		}
+		healthy.fault = func(_ int, kpi string, at time.Time) float64 {
+			if kpi == "Abandonment rate" || kpi == "Containment rate" || kpi == "Satisfaction rate" {
+				return byTimeOfWeek(1, 1, c.odds)(at.AddDate(0, 0, c.shift))
+			}
+			return 1
+		}
+		dayOff := time.Date(2026, 11, 21-c.shift, 0, 0, 0, 0, time.UTC)
+		broken := healthy
+		broken.fault = func(bot int, kpi string, at time.Time) float64 {
+			if kpi == "Abandonment rate" && at.Day() == dayOff.Day() {
+				return 6 * c.odds
+			}
+			return healthy.fault(bot, kpi, at)
+		}
+		for _, period := range [][2]string{{"2026-11-16", "2026-11-22"}, {dayOff.Format(time.DateOnly), dayOff.Format(time.DateOnly)}} {
+			var flagged, listed int
+			for range runs {
+				flagged += min(1, len(findingLines(chartedReport(t, healthy, period[0], period[1]))))
+				worse := chartedReport(t, broken, period[0], period[1]).summary().worse.changes
+				if slices.ContainsFunc(worse, func(c change) bool { return c.KPI == "Abandonment rate" }) {
+					listed++
+				}
+			}
+			t.Logf("%+v, %s: %d%% with a false finding, %d%% of the outages listed", c, period, 100*flagged/runs, 100*listed/runs)
+			assert.GreaterOrEqual(t, 100*listed, 90*runs, "%+v, %s", c, period)
+			reports += runs
+			allFlagged += flagged
 		}
 	}
 	assert.LessOrEqual(t, 100*allFlagged, 5*reports)

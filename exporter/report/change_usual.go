@@ -4,19 +4,38 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"time"
 
+	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // outlierDeviations is the number of standard deviations by which an earlier incident is worse than a typical day.
 const outlierDeviations = 3
 
-// These factors limit how much worse the odds can be at the same time of each week. Anything worse is a repeated incident.
-const (
-	maxWeeklyFactor  = 3
-	maxWeekendFactor = 10 // a weekend can have other users and fewer human agents
-)
+// findWeekend sets the days off of a series, given the chats of its bot.
+func (t *timeline) findWeekend(s, chats *kpiSeries) {
+	var days []calendar.Day
+	add := func(span timetext.TimeRange, traffic, o observation) {
+		day := calendar.Day{Weekday: span.From.Weekday(), Traffic: traffic.sum}
+		if o.cases > 0 {
+			day.FailureRate = math.Exp(s.badDirections()[0] * s.scale.level(o))
+		}
+		if traffic.cases > 0 {
+			days = append(days, day)
+		}
+	}
+	for _, i := range t.days {
+		add(t.spans[i], chats.spans[i], s.spans[i])
+	}
+	if period := t.spanOf(stepRange{0, t.steps}); t.step == hour && isWholeDays(period) {
+		add(period, chats.now, s.now)
+	}
+	s.weekend = calendar.FindWeekend(days)
+}
+
+func (t *timeline) isDayOff(s *kpiSeries, span int) bool {
+	return t.isDay(span) && s.weekend.Contains(t.spans[span].From)
+}
 
 // findUsual sets the usual value of a series. That is the value of the previous period, unless the period had an incident. It is then
 // the value of the ordinary spans since that period began. Without a previous period, only the outliers among the steps are set.
@@ -100,7 +119,7 @@ func (t *timeline) outsideLongIncident(s *kpiSeries, spans []int, typical observ
 func (t *timeline) isOutlier(s *kpiSeries, span int, typical observation) bool {
 	o := s.spans[span]
 	isFarWorse := s.improvement(o, typical) <= -outlierDeviations
-	onWeekend := t.isDay(span) && isWeekend(t.spans[span].From)
+	onWeekend := t.isDayOff(s, span)
 	if s.isTraffic() { // A bot can be closed on any day of the week, so only a one-off loss counts.
 		isOneOff := isFarWorse && s.improvement(o, t.sameWeekdayOrPeriod(s, span)) <= -clearlyWorse
 		hasSubstitute := !onWeekend || daysIn(t.previous) >= 7 // Working days cannot stand in for a quiet weekend alone.
@@ -108,12 +127,8 @@ func (t *timeline) isOutlier(s *kpiSeries, span int, typical observation) bool {
 	}
 
 	isOneOff := isFarWorse && s.improvement(o, t.sameWeekday(s, span)) <= -clearlyWorse
-	limit := float64(maxWeeklyFactor)
-	if onWeekend {
-		limit = maxWeekendFactor
-	}
 	calm := s.withSwing(minSwing) // The estimated swing may be due to the very incidents that are sought.
-	isExtreme := s.factor(o, typical) >= limit && calm.improvement(o, typical) <= -outlierDeviations
+	isExtreme := s.factor(o, typical) >= calendar.MaxFactor(onWeekend) && calm.improvement(o, typical) <= -outlierDeviations
 	return isOneOff || isExtreme
 }
 
@@ -134,7 +149,7 @@ func (t *timeline) sameWeekday(s *kpiSeries, span int) (sum observation) {
 // sameWeekdayOrPeriod is like sameWeekday, but returns the whole period for a working day that the period lacks.
 func (t *timeline) sameWeekdayOrPeriod(s *kpiSeries, span int) observation {
 	same := t.sameWeekday(s, span)
-	if same.cases == 0 && t.isDay(span) && !isWeekend(t.spans[span].From) {
+	if same.cases == 0 && t.isDay(span) && !t.isDayOff(s, span) {
 		return s.now
 	}
 	return same
@@ -179,5 +194,3 @@ func (s *kpiSeries) withoutOutliers(span timetext.TimeRange) (parts []timetext.T
 	}
 	return parts
 }
-
-func isWeekend(t time.Time) bool { return t.Weekday() == time.Saturday || t.Weekday() == time.Sunday }

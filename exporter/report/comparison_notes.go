@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -34,9 +35,10 @@ func (r *Report) unequalPeriodsNote() string {
 
 // workingDays returns the number of days from Monday to Friday in s. A part of a day counts as a fraction.
 func workingDays(s timetext.TimeRange) float64 {
+	var saturdayAndSunday calendar.Weekend
 	days := 0.0
 	for _, part := range (Period{TimeRange: s}).Split(Day) {
-		if !isWeekend(part.From) {
+		if !saturdayAndSunday.Contains(part.From) {
 			days += part.Length().Seconds() / wholeStep(part.From, Day).Length().Seconds()
 		}
 	}

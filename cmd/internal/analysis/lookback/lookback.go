@@ -6,10 +6,14 @@ import (
 	"slices"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
-const day = 24 * time.Hour
+const (
+	day         = 24 * time.Hour
+	maxLookback = 28 // days
+)
 
 // DaysEarlier returns the same hours as r on an earlier day. The hours follow the clock of r's time zone, even across a change to
 // or from daylight saving time.
@@ -27,7 +31,7 @@ func DaysEarlier(r timetext.TimeRange, days int) timetext.TimeRange {
 // BaselineDays returns how many days the periods of a baseline lie before the given period, in ascending order. The periods do
 // not overlap.
 func BaselineDays(span timetext.TimeRange) []int {
-	const maxPeriods, maxLookback = 14, 28
+	const maxPeriods = 14
 	step := max(1, int(span.Length()/day))
 	for !DaysEarlier(span, step).To.Before(span.From) {
 		step++
@@ -37,6 +41,27 @@ func BaselineDays(span timetext.TimeRange) []int {
 		list = append(list, days)
 	}
 	return list
+}
+
+// ComparableDays returns the same hours of each day that the ranges cover in their last four weeks. The ranges must be in ascending
+// order. The hours are the longest part of the first range that lies within one day.
+func ComparableDays(ranges []timetext.TimeRange) (days []timetext.TimeRange) {
+	first := ranges[0]
+	midnight := session.EndOfDay(first.From)
+	hours := timetext.TimeRange{From: first.From, To: earlier(midnight, first.To)}
+	nextDay := timetext.TimeRange{From: midnight, To: earlier(session.EndOfDay(midnight), first.To)}
+	if nextDay.Length() > hours.Length() {
+		hours = nextDay
+	}
+	last := int(ranges[len(ranges)-1].To.Sub(hours.From) / day)
+	for n := max(0, last-maxLookback); n <= last; n++ {
+		same := DaysEarlier(hours, -n)
+		covers := func(r timetext.TimeRange) bool { return !same.From.Before(r.From) && !same.To.After(r.To) }
+		if slices.ContainsFunc(ranges, covers) {
+			days = append(days, same)
+		}
+	}
+	return days
 }
 
 // Merge returns ranges that cover the same times as the given ranges, in ascending order and without

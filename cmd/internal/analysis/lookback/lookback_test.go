@@ -234,3 +234,17 @@ func TestFailedQueryIsReported(t *testing.T) {
 	_, err := Search(t.Context(), hoursAgo(5, 0), 0, func(context.Context, timetext.TimeRange) (time.Time, error) { return end, io.ErrClosedPipe })
 	require.ErrorIs(t, err, io.ErrClosedPipe)
 }
+
+func TestComparableDaysHaveTheSameHours(t *testing.T) {
+	ranges := func(hours ...int) (list []timetext.TimeRange) {
+		at := func(hour int) time.Time { return time.Date(2026, 3, 1, hour, 0, 0, 0, time.UTC) }
+		for i := 0; i < len(hours); i += 2 {
+			list = append(list, timetext.TimeRange{From: at(hours[i]), To: at(hours[i+1])})
+		}
+		return list
+	}
+	require.Equal(t, ranges(24, 48, 48, 72), ComparableDays(ranges(10, 80)), "whole days")
+	require.Equal(t, ranges(24, 30), ComparableDays(ranges(22, 30)), "a night")
+	require.Equal(t, ranges(8, 12, 80, 84), ComparableDays(ranges(8, 12, 33, 36, 75, 90)), "gaps")
+	require.Len(t, ComparableDays(ranges(0, 100*24)), 28)
+}

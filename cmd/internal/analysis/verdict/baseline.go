@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
 )
 
 const (
@@ -22,8 +24,6 @@ const (
 	// Unusual days in a row become the standard. An incident can last for two days, so it takes more bad days than good days.
 	minGoodRun = 2
 	minBadRun  = 3
-	// maxWeekendGap is the difference in their shares of weekend hours from which two periods are different kinds of days.
-	maxWeekendGap = 0.3
 )
 
 // baseline holds a KPI's measurements in the earlier periods, from the newest to the oldest.
@@ -77,7 +77,7 @@ func (b baseline) prefer(match func(*measurement) bool) baseline {
 	return b
 }
 
-func sameKindOfDay(a, b *period) bool { return math.Abs(a.weekend-b.weekend) < maxWeekendGap }
+func sameKindOfDay(a, b *period) bool { return calendar.SameKind(a.weekend, b.weekend) }
 
 func (p *period) hasBothKindsOfDay() bool { return p.weekend > 0 && p.weekend < 1 }
 

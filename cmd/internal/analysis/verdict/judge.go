@@ -139,6 +139,7 @@ func (c *Collector) comparePooled(p *periods, bots map[string]*periods, t Tolera
 
 // comparer returns a comparer for the chats of the given bots.
 func (c *Collector) comparer(p *periods, bots ...string) *comparer {
+	p.findWeekend()
 	result := &comparer{Collector: c, periods: p}
 	for _, r := range c.Releases {
 		// A release shortly before the new period is the release under test, or a part of its rollout.

@@ -167,7 +167,7 @@ func TestWeeklyRhythmIsNoOutage(t *testing.T) {
 		var traffic strings.Builder
 		for day := c.first - c.length + 1; day <= 24; day++ {
 			percent := c.working
-			if isWeekend(releaseTime.AddDate(0, 0, -day)) {
+			if weekday := releaseTime.AddDate(0, 0, -day).Weekday(); weekday == time.Saturday || weekday == time.Sunday {
 				percent = c.weekend
 			}
 			traffic.WriteString(handovers(strconv.Itoa(day), 1200/c.length, percent, "from=-8 to=15"))

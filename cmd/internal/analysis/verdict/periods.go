@@ -13,6 +13,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -68,8 +70,9 @@ func (c *Collector) attributesOf(record *chats.Record) (a attributes) {
 // period holds the chats of one release during one span of time.
 type period struct {
 	timetext.TimeRange
-	days     int     // how many days before the new period it lies
-	weekend  float64 // share of the period that falls on a weekend
+	days     int // how many days before the new period it lies
+	daysOff  calendar.Weekend
+	weekend  float64 // share of the period that falls on daysOff
 	blank    bool    // no bot had any chats
 	samples  []sample
 	clusters int
@@ -154,7 +157,6 @@ func (c *Collector) unknownRelease() error {
 // earlier. All periods therefore judge and omit unfinished chats in the same way, and have had the same time to get late ratings.
 func (c *Collector) period(side chats.Side, span timetext.TimeRange, days int) *period {
 	p := &period{TimeRange: lookback.DaysEarlier(span, days), days: days}
-	p.weekend = weekendShare(p.From, p.To)
 	shared := map[attributes]*attributes{}
 	now := p.To.UnixNano() + max(c.Clock()-span.To.UnixNano(), int64(QuietTime))
 	for _, record := range c.startedBetween(p.From, p.To) {
@@ -199,17 +201,33 @@ func (c *Collector) shareOf(record *chats.Record, i int) float64 {
 	return turns(i) / (turns(0) + turns(1))
 }
 
-func isWeekend(t time.Time) bool { return t.Weekday() == time.Saturday || t.Weekday() == time.Sunday }
-
-func weekendShare(from, to time.Time) float64 {
-	const probes = 48
-	n := 0
-	for i := range time.Duration(probes) {
-		if isWeekend(from.Add(to.Sub(from) / probes * i)) {
-			n++
+// findWeekend sets the days off of all periods. Only the baseline counts, so that a bad release cannot pass for a day off.
+func (p *periods) findWeekend() {
+	var days []calendar.Day
+	for _, b := range p.baseline {
+		for _, hours := range lookback.ComparableDays([]timetext.TimeRange{b.TimeRange}) {
+			days = append(days, b.calendarDay(hours))
 		}
 	}
-	return float64(n) / probes
+	daysOff := calendar.FindWeekend(days)
+	for _, period := range append(p.all(), p.earlier...) {
+		period.daysOff = daysOff
+		period.weekend = daysOff.Share(period.TimeRange)
+	}
+}
+
+// calendarDay counts the chats that started in some hours of one day. The abandoned chats are the failures.
+func (p *period) calendarDay(hours timetext.TimeRange) calendar.Day {
+	from := hours.From.UnixNano()
+	to := hours.To.UnixNano()
+	var all, abandoned float64
+	for i := range p.samples {
+		if s := &p.samples[i]; engaged(s) && from <= s.Start && s.Start < to {
+			all++
+			abandoned += oneIf(s.End.Outcome == session.Abandoned)
+		}
+	}
+	return calendar.Day{Weekday: hours.From.Weekday(), Traffic: all, FailureRate: abandoned / max(1, all)}
 }
 
 // groupByUser sets the cluster and weight of each sample. The chats of one user are not independent
@@ -295,7 +313,7 @@ func (p *periods) split(key func(*sample) string) map[string]*periods {
 			k := key(&whole.samples[j])
 			if members[k] == nil {
 				for _, w := range all {
-					members[k] = append(members[k], &period{TimeRange: w.TimeRange, days: w.days, weekend: w.weekend, blank: w.blank})
+					members[k] = append(members[k], &period{TimeRange: w.TimeRange, days: w.days, daysOff: w.daysOff, weekend: w.weekend, blank: w.blank})
 				}
 			}
 			members[k][i].samples = append(members[k][i].samples, whole.samples[j])

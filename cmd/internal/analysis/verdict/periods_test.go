@@ -71,7 +71,6 @@ func TestVolumeHasAWiderToleranceIfOnlyAWeekendIsKnown(t *testing.T) {
 	volume := r.KPIs[len(r.KPIs)-1]
 	assert.InDelta(t, 6, volume.Tolerance, 1e-9)
 	assert.Equal(t, collectors.UnitCount, volume.Unit)
-	assert.InDelta(t, 0.5, weekendShare(releaseTime, releaseTime.AddDate(0, 0, 4)), 1e-9)
 }
 
 func TestPreviousReleaseIsTheLatestOneOfTheBotBeforeTheNewestBaselineDay(t *testing.T) {

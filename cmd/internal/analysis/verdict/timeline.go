@@ -27,7 +27,7 @@ func (p *period) slotOf(s *sample) int {
 func (p *period) weekendSlots() (slots slotSet) {
 	length := p.To.Sub(p.From) / slotsPerPeriod
 	for slot := range slotsPerPeriod {
-		if isWeekend(p.From.Add(length*time.Duration(slot) + length/2)) {
+		if p.daysOff.Contains(p.From.Add(length*time.Duration(slot) + length/2)) {
 			slots |= 1 << slot
 		}
 	}

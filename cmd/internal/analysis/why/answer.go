@@ -108,6 +108,7 @@ func (c *Cases) compare(cases []judgedCase, from, until time.Time) Answer {
 	s.ownPastOnly = c.looksForSegment()
 	s.alwaysOpen = !c.question.ServiceDesk
 	s.zone = c.zone
+	s.weekend = c.findWeekend(s, until)
 	if len(c.Periods) > 1 {
 		s.recent = c.Periods[len(c.Periods)-1].From.UnixNano()
 	}

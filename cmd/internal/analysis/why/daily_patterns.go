@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
+	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -25,9 +26,6 @@ const (
 	// maxUsualGrowth is the factor by which an attribute's share of the traffic can exceed its share in the same hours of earlier days
 	// without counting as growth.
 	maxUsualGrowth = 2
-	// These ratios limit how much worse a bot can be at the same time of each week. As in reports, anything worse is a repeated outage.
-	// A weekend can have other users and fewer human agents.
-	maxWeeklyOddsRatio, maxWeekendOddsRatio = 3, 10
 )
 
 // Pattern is a rise in failures that recurs at the same local time, such as a service desk that closes every evening.
@@ -149,17 +147,35 @@ func (s *sample) compareHours(c candidate, from, to, history, cycle int, keep fu
 func (s *sample) weeklyLimit(from, to int) float64 {
 	onWeekend := 0
 	for i := from; i < to; i++ {
-		if isWeekend(s.timeOf(i)) {
+		if s.weekend.Contains(s.timeOf(i)) {
 			onWeekend++
 		}
 	}
-	if 2*onWeekend > to-from {
-		return maxWeekendOddsRatio
-	}
-	return maxWeeklyOddsRatio
+	return calendar.MaxFactor(2*onWeekend > to-from)
 }
 
-func isWeekend(t time.Time) bool { return t.Weekday() == time.Saturday || t.Weekday() == time.Sunday }
+// findWeekend returns the days off that the cases before a time show.
+func (c *Cases) findWeekend(s *sample, until time.Time) calendar.Weekend {
+	if len(s.cases) == 0 {
+		return calendar.Weekend{}
+	}
+	read := slices.Clone(c.Periods)
+	if read == nil {
+		read = []timetext.TimeRange{{From: s.timeOf(0).Add(-time.Hour)}} // A quiet night may have no cases.
+	}
+	for i, r := range read {
+		if r.To.IsZero() || r.To.After(until) {
+			r.To = until
+		}
+		read[i] = timetext.TimeRange{From: r.From.In(c.zone), To: r.To.In(c.zone)}
+	}
+	var days []calendar.Day
+	for _, hours := range lookback.ComparableDays(read) {
+		_, cases := s.count(s.index(hours.From.UnixNano()), s.index(hours.To.UnixNano()), nil)
+		days = append(days, calendar.Day{Weekday: hours.From.Weekday(), Traffic: cases.all, FailureRate: cases.bad / max(1, cases.all)})
+	}
+	return calendar.FindWeekend(days)
+}
 
 // explainedPart returns how much of the rise in the failure rate from other to now is also present in same. It returns 0 unless same
 // clearly differs from other.

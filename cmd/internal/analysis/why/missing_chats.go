@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
+	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -63,11 +64,7 @@ func (c *Cases) compareTraffic(from, until time.Time) Answer {
 	}
 	span := timetext.TimeRange{From: from.In(c.zone), To: until.In(c.zone)}
 	var days [][]float64
-	for _, n := range lookback.BaselineDays(span) {
-		same := lookback.DaysEarlier(span, n)
-		if !c.covers(same) || len(s.during(same)) == 0 { // a day without any chats may be a gap in the data
-			continue
-		}
+	for _, same := range c.trafficBaseline(s, span) {
 		parts := splitIntoDays(same)
 		for i, part := range parts {
 			parts[i] = c.replaceOutage(s, part, span)
@@ -99,6 +96,24 @@ func (c *Cases) compareTraffic(from, until time.Time) Answer {
 		a.Causes = []Cause{cause}
 	}
 	return a
+}
+
+// trafficBaseline returns the same hours of earlier days. Days off are compared with days off, once their weekday has been seen.
+func (c *Cases) trafficBaseline(s *sample, span timetext.TimeRange) (periods []timetext.TimeRange) {
+	hasSameWeekday := false
+	for _, n := range lookback.BaselineDays(span) {
+		same := lookback.DaysEarlier(span, n)
+		if c.covers(same) && len(s.during(same)) > 0 { // a day without any chats may be a gap in the data
+			periods = append(periods, same)
+			hasSameWeekday = hasSameWeekday || n%week == 0
+		}
+	}
+	weekend := c.findWeekend(s, span.From)
+	share := weekend.Share(span)
+	if share == 0 || !hasSameWeekday {
+		return periods
+	}
+	return slices.DeleteFunc(periods, func(p timetext.TimeRange) bool { return !calendar.SameKind(weekend.Share(p), share) })
 }
 
 func (s *sample) during(span timetext.TimeRange) []judgedCase {
@@ -145,8 +160,9 @@ func (c *Cases) replaceOutage(s *sample, part, examined timetext.TimeRange) time
 	if !isOutage(part) {
 		return part
 	}
+	var weekend calendar.Weekend // The default applies, because the outage itself could pass for days off.
 	similar := slices.DeleteFunc(days, func(other timetext.TimeRange) bool {
-		return isOutage(other) || isWeekend(middle(other)) != isWeekend(middle(part))
+		return isOutage(other) || weekend.Contains(middle(other)) != weekend.Contains(middle(part))
 	})
 	// Later days may already be part of the loss that is being examined.
 	older := slices.DeleteFunc(slices.Clone(similar), func(other timetext.TimeRange) bool { return other.From.After(part.From) })

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
 )
 
 // userCorrelation is the assumed correlation between the outcomes for one user on one day. It
@@ -26,6 +27,7 @@ type sample struct {
 	byRelease bool
 	// alwaysOpen is true unless the failures depend on a service desk, which may be closed on the same days of each week.
 	alwaysOpen bool
+	weekend    calendar.Weekend
 
 	zone *time.Location // time zone of daily patterns
 	// recent is the start of the last of Cases.Periods in Unix nanoseconds, or 0 if the cases have no gaps. The earlier periods serve

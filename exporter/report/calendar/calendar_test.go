@@ -1,0 +1,73 @@
+package calendar
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+)
+
+var monday = time.Date(2026, 11, 2, 0, 0, 0, 0, time.UTC)
+
+func TestDaysOffAreFoundInTheTraffic(t *testing.T) {
+	kinds := map[rune]Day{
+		'W': {Traffic: 1000, FailureRate: 0.08}, // a working day
+		'S': {Traffic: 760, FailureRate: 0.08},  // almost a quarter less traffic
+		's': {Traffic: 740, FailureRate: 0.08},  // more than a quarter less
+		'q': {Traffic: 300, FailureRate: 0.08},  // quiet
+		'b': {Traffic: 1000, FailureRate: 0.15}, // almost twice the failures
+		'B': {Traffic: 1000, FailureRate: 0.17}, // more than twice
+		'9': {Traffic: 9},
+		'0': {},
+	}
+	for name, c := range map[string]struct{ fromMonday, want string }{
+		"no data":                          {"", "Sat Sun"},
+		"one day":                          {"W", "Sat Sun"},
+		"Friday and Saturday":              {"WWWWqqW", "Fri Sat"},
+		"Sunday and Monday":                {"qWWWWWq", "Mon Sun"},
+		"less than a week":                 {"qqWWWW", "Sat Sun"},
+		"a bad weekend and a bad Tuesday":  {"WBWWBBW", "Fri Sat"},
+		"a bad Friday to Sunday":           {"WWWWBBB", "Sat Sun"},
+		"three days":                       {"WWWWqqq", "Fri Sat Sun"},
+		"closed each Wednesday":            {"WW0WWWWWW0", "Wed"},
+		"slightly quiet days":              {"SSWWWWW", "Sat Sun"},
+		"clearly quiet days":               {"ssWWWWW", "Mon Tue"},
+		"too few chats":                    {"0099999", "Sat Sun"},
+		"a slow Friday":                    {"WWWWsqqWWWWsqq", "Sat Sun"},
+		"a holiday":                        {"WWqWWqq", "Sat Sun"},
+		"two holidays":                     {"WqqWWWWWWW", "Sat Sun"},
+		"different outages on one weekday": {"WW0WWWWWWq", "Sat Sun"},
+		"a bad Friday and Saturday":        {"WWWWBBW", "Fri Sat"},
+		"a mild Friday and Saturday":       {"WWWWbbW", "Sat Sun"},
+		"a single bad Friday and Saturday": {"WWWWBBWWWWWWWW", "Sat Sun"},
+		"an outage each Friday":            {"WWWWBWWWWWWBWW", "Sat Sun"},
+		"outages on other days":            {"WWBBWWWWWBBWWW", "Sat Sun"},
+		"a bad weekend and quiet weekdays": {"qqWWWBB", "Sat Sun"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var days []Day
+			for n, kind := range c.fromMonday {
+				day := kinds[kind]
+				day.Weekday = monday.AddDate(0, 0, n).Weekday()
+				days = append(days, day)
+			}
+			weekend := FindWeekend(days)
+			var got []string
+			for n := range 7 {
+				if at := monday.AddDate(0, 0, n); weekend.Contains(at) {
+					got = append(got, at.Format("Mon"))
+				}
+			}
+			assert.Equal(t, c.want, strings.Join(got, " "))
+		})
+	}
+}
+
+func TestShareIsThePartOfARangeOnDaysOff(t *testing.T) {
+	wednesdayToSaturday := timetext.TimeRange{From: monday.AddDate(0, 0, 2), To: monday.AddDate(0, 0, 6)}
+	assert.Equal(t, 0.25, Weekend{}.Share(wednesdayToSaturday))
+	assert.Equal(t, 0.5, Weekend{fridayAndSaturday}.Share(wednesdayToSaturday))
+}
