@@ -28,12 +28,15 @@ func DaysEarlier(r timetext.TimeRange, days int) timetext.TimeRange {
 	return same
 }
 
-// BaselineDays returns how many days the periods of a baseline lie before the given period, in ascending order. The periods do
-// not overlap.
+// BaselineDays returns how many days the periods of a baseline lie before the given period, in ascending order. The periods may
+// touch, but do not overlap.
 func BaselineDays(span timetext.TimeRange) []int {
 	const maxPeriods = 14
 	step := max(1, int(span.Length()/day))
-	for !DaysEarlier(span, step).To.Before(span.From) {
+	if step%7 == 6 { // One more day gives the same weekdays.
+		step++
+	}
+	for DaysEarlier(span, step).To.After(span.From) {
 		step++
 	}
 	list := []int{step}

@@ -144,7 +144,10 @@ func hoursAgo(from, to int) timetext.TimeRange {
 func TestBaselineHasUpTo14PeriodsIn28Days(t *testing.T) {
 	require.Equal(t, []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14}, BaselineDays(hoursAgo(23, 0)))
 	require.Equal(t, []int{7, 14, 21, 28}, BaselineDays(hoursAgo(6*24, 0)))
-	require.Equal(t, []int{15}, BaselineDays(hoursAgo(14*24, 0)))
+	require.Equal(t, []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14}, BaselineDays(hoursAgo(24, 0)))
+	require.Equal(t, []int{7, 14, 21, 28}, BaselineDays(hoursAgo(7*24, 0)))
+	require.Equal(t, []int{15}, BaselineDays(hoursAgo(14*24+1, 0)))
+	require.Equal(t, []int{14, 28}, BaselineDays(hoursAgo(14*24, 0)))
 }
 
 func TestPeriodInTheRepeatedHourKeepsItsLength(t *testing.T) {

@@ -78,6 +78,7 @@ func readAndJudge(ctx context.Context, in *input.Events, o options, part input.R
 			end = stored.To
 		}
 	}
+	end = end.Add(time.Nanosecond) // The period excludes its end.
 	collector.Finish()
 	if err := collector.CheckFilterMatched(set); err != nil {
 		return nil, read, err

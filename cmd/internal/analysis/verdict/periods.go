@@ -122,7 +122,7 @@ func (c *Collector) selectPeriods(since, end time.Time) (*periods, error) {
 	case c.New != "" && lacksOneRelease:
 		return nil, noChatsError{c.unknownRelease()}
 	case c.New != "":
-		dayBefore := timetext.TimeRange{From: span.From.AddDate(0, 0, -1), To: span.From.Add(-time.Nanosecond)}
+		dayBefore := timetext.TimeRange{From: span.From.AddDate(0, 0, -1), To: span.From}
 		return &periods{
 			new:      c.period(chats.NewSide, span, 0),
 			baseline: []*period{c.period(chats.OldSide, span, 0)},
@@ -180,10 +180,10 @@ func (c *Collector) period(side chats.Side, span timetext.TimeRange, days int) *
 	return p
 }
 
-// startedBetween returns the records that started at or after from, up to and including to.
+// startedBetween returns the records that started at or after from, and before to.
 func (c *Collector) startedBetween(from, to time.Time) []*chats.Record {
 	first := sort.Search(len(c.records), func(i int) bool { return c.records[i].Start >= from.UnixNano() })
-	end := sort.Search(len(c.records), func(i int) bool { return c.records[i].Start > to.UnixNano() })
+	end := sort.Search(len(c.records), func(i int) bool { return c.records[i].Start >= to.UnixNano() })
 	return c.records[first:max(first, end)]
 }
 

@@ -47,9 +47,9 @@ func TestMissingChatsReleasesAndHistoryAreErrors(t *testing.T) {
 	}
 }
 
-func TestPeriodIncludesBothOfItsEnds(t *testing.T) {
+func TestPeriodIncludesItsStartButNotItsEnd(t *testing.T) {
 	r := judgeTraffic(t, "0,1 1 from=-1 3599s ask\n0,1 2 to=20 ask\n0,1 1 10h 1s ask")
-	assert.Equal(t, []int{2, 2, 0}, []int{r.Old, r.New, r.Unfinished})
+	assert.Equal(t, []int{1, 1, 0}, []int{r.Old, r.New, r.Unfinished})
 	assert.Equal(t, []BotResult{{"shop", r.Comparison}}, r.Bots)
 }
 

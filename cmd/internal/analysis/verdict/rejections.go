@@ -58,7 +58,7 @@ func (c *Collector) noteSource(f *session.Fact) {
 func (c *Collector) countRejections(from, to time.Time, traffic int, match func(rejectKey) bool) rejections.Counts {
 	counts := rejections.Counts{ByClass: map[rejections.Class]float64{}, Traffic: float64(traffic)}
 	first := from.UnixNano() / looseInterval
-	last := to.UnixNano() / looseInterval
+	last := (to.UnixNano() - 1) / looseInterval
 	for key, n := range c.rejected {
 		if key.interval >= first && key.interval <= last && match(key) {
 			counts.ByClass[key.Class] += n // whole numbers, so the order does not matter
@@ -97,7 +97,7 @@ func (c *Collector) compareRejections(p *periods) (risen []rejections.Rise, doub
 	dayBefore := p.new.From.AddDate(0, 0, -1)
 	now := c.countRejections(since, p.new.To, c.chatsBetween(since, p.new.To), unattributed)
 	if traffic := c.chatsBetween(dayBefore, since); traffic >= minUsers {
-		before := c.countRejections(dayBefore, since.Add(-time.Duration(looseInterval)), traffic, unattributed)
+		before := c.countRejections(dayBefore, since.Truncate(time.Duration(looseInterval)), traffic, unattributed)
 		return append(risen, now.RisenSince(before)...), nil
 	}
 	var total float64

@@ -22,7 +22,7 @@ func TestRejectionsAreAttributedBySourceOrTime(t *testing.T) {
 		"rise":                 {traffic: days + "1 5 invalid\n0 60 invalid", want: invalid(4, 60)},
 		"steady":               {traffic: days + "1 75 invalid\n0 60 invalid"},
 		"steady despite a gap": {traffic: days + "4 1 from=12 ask\n1 75 invalid\n0 60 invalid"},
-		"edges of the period":  {traffic: days + "0 30 from=-1 to=-1 3599s invalid 1s invalid 10h invalid 10s invalid", want: invalid(0, 60)},
+		"edges of the period":  {traffic: days + "0 30 from=-1 to=-1 3599s invalid 1s invalid 9h59m59s invalid 1s invalid", want: invalid(0, 60)},
 		"by the receiver":      {traffic: days + "--bot=shop\n0 6 bot=bank refused", want: []Rejection{{"", "malformed", 0, 60}}},
 		"bot filter": {
 			traffic: days + "--bot=shop\n0 30 invalid source=api invalid bot=bank invalid bot= invalid\n0 1 bot=bank ask", want: invalid(0, 60),
@@ -37,13 +37,13 @@ func TestRejectionsAreAttributedBySourceOrTime(t *testing.T) {
 		"unrelated source":     {traffic: canary + "0 60 tool invalid"},
 		"few without a source": {traffic: canary + "0 5 source= invalid"},
 		"no source and little history": {
-			traffic: canary + "1 47 ask reply\n1 5 tool\n0 6 source= invalid", doubt: "6 rejected events cannot be attributed to either release.",
+			traffic: canary + "1 49 ask reply\n1 5 tool\n0 6 source= invalid", doubt: "6 rejected events cannot be attributed to either release.",
 		},
 		"source of both versions": {
 			traffic: canary + "old 1 source=api version=old tool version=new tool source=api version= tool\n0 7 source=api invalid",
 			doubt:   "7 rejected events cannot be attributed to either release.",
 		},
-		"no source, but history": {traffic: canary + "1 48 ask reply\n1 1 source= invalid\n0 90 source= invalid", want: invalid(6, 90)},
+		"no source, but history": {traffic: canary + "1 50 ask reply\n1 1 source= invalid\n0 90 source= invalid", want: invalid(6, 90)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := judgeTraffic(t, c.traffic)
