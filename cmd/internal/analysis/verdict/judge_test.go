@@ -302,7 +302,7 @@ func TestReleaseThatJustStoppedReplyingIsNotApproved(t *testing.T) {
 	}
 	r := s.judge(t, "/v1", "/v2", defaultTolerances)
 	require.Equal(t, TooFewChats, r.Verdict)
-	require.Contains(t, findings(r), "did not reply to any of the last 12 users")
+	require.Contains(t, r.Doubts, "The bot did not reply to any of the last 12 users.")
 }
 
 func TestTolerancesAllowASlowerAndCostlierRelease(t *testing.T) {

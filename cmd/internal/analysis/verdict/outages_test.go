@@ -68,8 +68,12 @@ func TestFivefoldErrorRateAfterAnOutageGetsBothReadings(t *testing.T) {
 		0 50 ask llm:timeout reply`)
 	assert.Equal(t, TooFewChats, r.Verdict)
 	assert.False(t, r.MoreChatsMayHelp)
-	assert.Equal(t, []string{"LLM error rate went from 2.0% to 10.0% if the unusually bad hours of the baseline are left out, and from " +
-		"21.6% to 10.0% otherwise. Either those hours were an outage and the release is worse, or the bot often varies that much."}, r.Doubts)
+	assert.Equal(t, []string{bothReadings("LLM error rate", "2.0% to 10.0%", "21.6% to 10.0%")}, r.Doubts)
+}
+
+func bothReadings(kpi, ordinary, all string) string {
+	return fmt.Sprintf("%s went from %s if the unusually bad hours of the baseline are left out, and from %s otherwise. "+
+		"Either those hours were an outage and the release is worse, or the bot often varies that much.", kpi, ordinary, all)
 }
 
 func TestOutageHidesNoOtherHarm(t *testing.T) {
@@ -77,15 +81,15 @@ func TestOutageHidesNoOtherHarm(t *testing.T) {
 		"a shorter outage at the same time": {
 			"0,1 300 to=4 ask llm reply\n1 300 from=4 to=8 ask llm:timeout reply\n" +
 				"0 250 from=4 to=7 ask llm reply\n0 50 from=7 to=8 ask llm:timeout reply",
-			"LLM error rate went from 0.0% to 8.3% if",
+			bothReadings("LLM error rate", "0.0% to 8.3%", "50.0% to 8.3%"),
 		},
 		"an outage of another KPI on the other day": {
 			"1 200 ask tool:503 llm reply\n2 200 ask tool llm:timeout reply\n0 170 ask tool llm reply\n0 30 ask tool:503 llm reply",
-			"Tool error rate went from 0.0% to 15.0% if",
+			bothReadings("Tool error rate", "0.0% to 15.0%", "50.0% to 15.0%"),
 		},
 		"a slow tail": {
 			"0,1 300 ask 2s reply\n1 60 from=4 to=4.2 ask 50s reply\n0 40 ask 3s reply",
-			"Slow reply rate went from 0.0% to 11.8% if",
+			bothReadings("Slow reply rate", "0.0% to 11.8%", "0.0% to 0.0%"),
 		},
 		"a broken segment": {
 			"0,1,2 300 segment=free ask reply\n1 30 segment=gold ask fallback\n2 30 segment=gold ask reply\n" +
@@ -94,12 +98,12 @@ func TestOutageHidesNoOtherHarm(t *testing.T) {
 		},
 		"an evaluator's score": {
 			"1 200 ask reply score:0.1\n2 200 ask reply score:0.9\n0 200 ask reply score:0.6",
-			"Score by evaluator: tone changed greatly.",
+			"Score by evaluator: tone changed greatly. Check whether the release was meant to change it.",
 		},
 	} {
 		r := judgeTraffic(t, c.traffic)
 		assert.Equal(t, TooFewChats, r.Verdict, name)
-		assert.Contains(t, findings(r), c.want, name)
+		assert.Contains(t, r.Doubts, c.want, name)
 	}
 }
 
@@ -151,7 +155,7 @@ func TestLongRunOfFailedCallsIsNotTheStandard(t *testing.T) {
 		1 500 from=7.1 ask tool reply
 		0 450 from=7.1 ask tool reply
 		0 50 from=7.1 ask tool:503 reply`)
-	assert.Contains(t, doubtsAbout(r, "Tool error rate"), "unusually bad hours")
+	assert.Equal(t, bothReadings("Tool error rate", "0.0% to 10.0%", "7.4% to 10.0%"), doubtsAbout(r, "Tool error rate"))
 }
 
 func TestWeeklyRhythmIsNoOutage(t *testing.T) {
@@ -190,12 +194,18 @@ func TestGapInEarlierTrafficHidesNoLossOfChats(t *testing.T) {
 		twoGaps = "1 270 to=2 ask reply\n1 270 from=4 to=6 ask reply\n1 135 from=8 ask reply\n"
 		twoDays = "1,2 30 ask reply\n3 1200 ask reply\n"
 	)
-	for name, earlier := range map[string]string{"one gap": oneGap, "two gaps": twoGaps, "two of three days": twoDays} {
-		r := judgeTraffic(t, earlier+"0 540 ask reply")
+	for name, c := range map[string]struct {
+		earlier         string
+		actual, without int // the chats of the baseline, with and without the gaps
+	}{"one gap": {oneGap, 680, 1150}, "two gaps": {twoGaps, 675, 1157}, "two of three days": {twoDays, 30, 1200}} {
+		r := judgeTraffic(t, c.earlier+"0 540 ask reply")
 		assert.Equal(t, TooFewChats, r.Verdict, name)
-		assert.Contains(t, findings(r), "without its unusually quiet hours", name)
+		want := fmt.Sprintf("The release has 540 chats with a user message. The baseline has %d, but would have had about %d without its "+
+			"unusually quiet hours. Either those hours were an outage and the release loses chats, or the traffic moved to other hours.",
+			c.actual, c.without)
+		assert.Equal(t, want, doubtsAbout(r, "quiet hours"), name)
 
-		r = judgeTraffic(t, earlier+"0 1200 ask reply")
+		r = judgeTraffic(t, c.earlier+"0 1200 ask reply")
 		assert.Equal(t, MayStay, r.Verdict, "%s: %s", name, findings(r))
 	}
 }
