@@ -76,6 +76,10 @@ func (r *Report) significantChanges() findings {
 	for _, s := range all {
 		verdict := r.timeline.verdict(s, tests)
 		c := r.changeOf(s, verdict, tests)
+		if c != nil && r.isDueToLongDelay(c, all, tests) {
+			verdict = ""
+			c = nil
+		}
 		if !s.kpi.NoDirection {
 			mark := s.mark(verdict, c)
 			f.verdicts[verdictID{s.row.KPI, s.bot()}] = mark

@@ -3,7 +3,6 @@ package report
 import (
 	"math"
 	"slices"
-	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
@@ -12,8 +11,7 @@ import (
 // Escalated chats can close hours later than others. The containment rate of a few hours therefore shows an escalation late, and
 // looks bad whenever the traffic falls. This file keeps that distortion out of the findings.
 
-// escalationDelay is the default timeout of escalated chats.
-const escalationDelay = 4 * time.Hour
+var defaultEscalationDelay = collectors.Defaults().Session.OperatorTimeout
 
 // isDistortedIn reports whether steps are too short for the KPI with the given name.
 func isDistortedIn(step Step, kpi string) bool {
@@ -55,6 +53,27 @@ func (t *timeline) worstDistortion(s *kpiSeries, step int) observation {
 	return worst
 }
 
+// isDueToLongDelay reports whether a timeout above the default explains a change of the containment rate. Such a timeout can move a
+// whole day's escalations into the night or the next day, so it distorts days and the usual value too.
+func (r *Report) isDueToLongDelay(c *change, all []*kpiSeries, tests int) bool {
+	t := &r.timeline
+	if c.KPI != collectors.Containment.Name || t.escalationDelay <= defaultEscalationDelay {
+		return false
+	}
+	handovers := c.series.sibling(all, &collectors.ChatsHandoverRate)
+	if handovers == nil || r.changeOf(handovers, t.verdict(handovers, tests), tests) != nil {
+		return false
+	}
+	requested := handovers.now.plus(handovers.before)
+	limit := requested.sum / requested.days * math.Ceil(t.escalationDelay.Hours()/24)
+	return math.Abs(shortfall(c.now, c.before)) <= limit
+}
+
+// shortfall returns how many contained chats would have to move from before to now to make both rates equal.
+func shortfall(now, before observation) float64 {
+	return now.plus(before).scaledTo(now.cases).sum - now.sum
+}
+
 // undistorted returns the observation of the period and the usual value, as close together as late escalations can explain.
 func (t *timeline) undistorted(s *kpiSeries) (now, usual observation) {
 	if !isDistortedIn(t.step, s.kpi.Name) {
@@ -69,9 +88,8 @@ func (t *timeline) undistorted(s *kpiSeries) (now, usual observation) {
 	if t.comparesSameTimesOfDay() { // The delay then affects both periods alike.
 		return now, usual
 	}
-	missing := now.plus(usual).scaledTo(now.cases).sum - now.sum
-	limit := t.peakLosses(s, s.spans) * escalationDelay.Hours() / 24
-	late := min(max(missing, -limit), limit)
+	limit := t.peakLosses(s, s.spans) * t.escalationDelay.Hours() / 24
+	late := min(max(shortfall(now, usual), -limit), limit)
 	now.sum += late
 	usual.sum -= late
 	return now, usual

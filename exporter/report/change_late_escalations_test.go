@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // botWithLateEscalations returns the events of a bot from 2 to 10 March. It has 100 chats an hour from 08:00 to 22:00, and 4
@@ -83,6 +84,23 @@ func TestLateEscalationsBelongToTheIncidentThatCausedThem(t *testing.T) {
 			assert.ElementsMatch(t, []string{"Chat handover rate", collectors.Containment.Name}, names)
 		})
 	}
+}
+
+func TestLongOperatorTimeoutLowersContainmentOnlyAfterAnOutage(t *testing.T) {
+	testutil.Slow(t)
+	source := botWithLateEscalations(t, time.Date(2026, 3, 10, 8, 0, 0, 0, time.UTC))
+	findings := func(timeout time.Duration, from, to string) string {
+		source.Config.Session.OperatorTimeout = timeout
+		r := mustMake(t, source, Options{Period: parsePeriod(t, from, to), OperatorTimeout: timeout})
+		return strings.Join(findingLines(r), "\n")
+	}
+	for _, timeout := range []time.Duration{8 * time.Hour, 12 * time.Hour, 24 * time.Hour} {
+		for _, day := range []string{"2026-03-02", "2026-03-03", "2026-03-04", "2026-03-09"} {
+			assert.Empty(t, findings(timeout, day, day), "%s with a timeout of %s", day, timeout)
+		}
+		assert.Empty(t, findings(timeout, "2026-03-02", "2026-03-08"), "the first week with a timeout of %s", timeout)
+	}
+	assert.Contains(t, findings(12*time.Hour, "2026-03-10", "2026-03-10"), "Containment rate from 08:00 to 10:00 on 10 March 0.0% 72.0%")
 }
 
 func TestOutageAtTheSameHoursAsLastWeekLowersContainment(t *testing.T) {

@@ -20,6 +20,8 @@ type timeline struct {
 	shift       float64            // the days from its start to the start of the period
 	earlierStep Step               // the step of earlier
 
+	escalationDelay time.Duration // see Options.OperatorTimeout
+
 	// These lists hold indexes into spans.
 	earlier      []int // the time from the start of the previous period to the start of the period
 	days         []int // the whole days, oldest first
@@ -28,7 +30,7 @@ type timeline struct {
 
 // newTimeline splits the period into steps. It adds no time before the previous period, which the sources do not read.
 func newTimeline(p Period, by Step) timeline {
-	var t timeline
+	t := timeline{escalationDelay: defaultEscalationDelay}
 	t.spans, t.step = p.chartSpans(by)
 	t.steps = len(t.spans)
 	t.previous = p.Previous(p.TimeRange)

@@ -190,6 +190,7 @@ func (p *plan) buildSummaryQueries(o Options, source Capabilities) {
 		return
 	}
 	p.main.timeline = newTimeline(o.Period, step)
+	p.main.timeline.escalationDelay = cmp.Or(o.OperatorTimeout, defaultEscalationDelay)
 	b.ChartSpans = p.main.timeline.spans
 	b.query.Spans = append(b.query.Spans, b.ChartSpans...)
 	b.query.ChartSpans = len(b.ChartSpans)

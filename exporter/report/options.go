@@ -29,6 +29,8 @@ type Options struct {
 	// RecontactWindow is the configured time in which another chat is a repeat contact. The note on
 	// the money saved names it. If it is zero, the default is used.
 	RecontactWindow time.Duration
+	// OperatorTimeout is the configured idle timeout of escalated chats. If it is zero, the default is used.
+	OperatorTimeout time.Duration
 	// Bot and Channel restrict the whole report to one bot and one channel. If they are empty, the
 	// report covers all bots and channels.
 	Bot, Channel string

@@ -48,7 +48,7 @@ func (t *timeline) follows(c, incident *change) bool {
 	case isDistortedIn(t.step, c.KPI):
 		start := t.spanOf(c.steps).From
 		span := t.spanOf(incident.steps)
-		return !start.Before(span.From) && start.Sub(span.To) < escalationDelay
+		return !start.Before(span.From) && start.Sub(span.To) < t.escalationDelay
 	default:
 		return false
 	}

@@ -51,6 +51,7 @@ func (h *historyReports) make(ctx context.Context, o report.Options, progress fu
 	if err := h.waitForEvents(ctx, progress); err != nil {
 		return nil, err
 	}
+	o.OperatorTimeout = h.engine.ConfiguredSettings().KPIs.Session.OperatorTimeout
 	return h.read(ctx, o, progress)
 }
 

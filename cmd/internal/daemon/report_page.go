@@ -60,6 +60,7 @@ func (d *daemon) reportConfig(eng *engine.Engine, store engine.Store) (reportpag
 	if source := d.report.prometheusSource(d.log.WarnConfig); source != nil {
 		c.Make = func(ctx context.Context, o report.Options, _ func(done, all uint64)) (*report.Report, error) {
 			o.Traces = eng.TraceReports()
+			o.OperatorTimeout = session.OperatorTimeout
 			return report.Make(ctx, source, o)
 		}
 		return c, nil
