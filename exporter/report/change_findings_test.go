@@ -156,3 +156,10 @@ func TestIncidentIsDescribedInTheUnitOfItsSteps(t *testing.T) {
 		assert.Equal(t, want, line.describe(c.steps))
 	}
 }
+
+func TestReportOfOneChannelDoesNotRuleOutAChange(t *testing.T) {
+	r := containmentByDay(t, 0.5, []float64{0.5, 0.5}, []float64{1000, 1000})
+	r.filter.Channel = "voice"
+	assert.Equal(t, "The report found no significant change in this channel. It needs more chats than an alert does, "+
+		"so also check the report for all channels.", r.significantChanges().noChangeNote)
+}
