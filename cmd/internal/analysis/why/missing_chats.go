@@ -108,6 +108,9 @@ func (c *Cases) trafficBaseline(s *sample, span timetext.TimeRange) (periods []t
 			hasSameWeekday = hasSameWeekday || n%week == 0
 		}
 	}
+	if len(periods) > 1 && periods[0].To.Equal(span.From) { // the loss may have begun in the adjacent period
+		periods = periods[1:]
+	}
 	weekend := c.findWeekend(s, span.From)
 	share := weekend.Share(span)
 	if share == 0 || !hasSameWeekday {

@@ -12,7 +12,6 @@ import (
 
 func TestEarlierOutagesDoNotHideMissingChats(t *testing.T) {
 	monday := time.Date(2026, 11, 2, 0, 0, 0, 0, time.UTC)
-	traffic := &questions[slices.IndexFunc(questions, func(q Question) bool { return q.Traffic })]
 	steady := []int{600, 600, 600, 600, 600, 600, 600}
 	outage := []int{600, 600, 20, 0, 20, 600, 600}
 	loss := []int{270, 270, 270, 270, 270, 270, 270}
@@ -31,17 +30,30 @@ func TestEarlierOutagesDoNotHideMissingChats(t *testing.T) {
 		"a busy day does not set a norm": {[]int{600, 3000, 600, 600, 600, 600, 600}, []int{600, 3000, 3000, 600, 600, 600, 600}, Share{0, 6600}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			cases, _ := New(traffic, collectors.Defaults())
-			cases.clock = monday.AddDate(0, 0, 15).UnixNano()
-			for n, count := range slices.Concat(c.earlier, c.now) {
-				for i := range count {
-					in := newCase(origin{}, 0, false)
-					in.at = monday.AddDate(0, 0, n).Add(time.Duration(i) * 24 * time.Hour / time.Duration(count)).UnixNano()
-					cases.judged = append(cases.judged, in)
-				}
-			}
+			cases := dailyChats(monday, slices.Concat(c.earlier, c.now)...)
 			a := cases.Explain(monday.AddDate(0, 0, 7), monday.AddDate(0, 0, 14).Add(-time.Second))
 			assert.Equal(t, c.want, a.Now)
 		})
 	}
+}
+
+func TestLossThatBeganYesterdayIsNotUsual(t *testing.T) {
+	monday := time.Date(2026, 11, 2, 0, 0, 0, 0, time.UTC)
+	a := dailyChats(monday, 600, 300, 300).Explain(monday.AddDate(0, 0, 2), monday.AddDate(0, 0, 3))
+	assert.Equal(t, Share{300, 600}, a.Now)
+}
+
+// dailyChats returns the cases of the question about traffic, spread evenly over each day.
+func dailyChats(start time.Time, perDay ...int) *Cases {
+	traffic := &questions[slices.IndexFunc(questions, func(q Question) bool { return q.Traffic })]
+	cases, _ := New(traffic, collectors.Defaults())
+	cases.clock = start.AddDate(0, 0, len(perDay)+1).UnixNano()
+	for n, count := range perDay {
+		for i := range count {
+			in := newCase(origin{}, 0, false)
+			in.at = start.AddDate(0, 0, n).Add(time.Duration(i) * 24 * time.Hour / time.Duration(count)).UnixNano()
+			cases.judged = append(cases.judged, in)
+		}
+	}
+	return cases
 }
