@@ -100,11 +100,8 @@ func (r *Report) significantChanges() findings {
 	f.evaluators, _ = mostSignificant(ofEvaluators)
 	f.evaluators.note = strings.TrimSpace("The meaning of a high score depends on the evaluator. " + f.evaluators.note)
 	if _, missing := r.comparisonGap(); len(ofKPIs)+len(ofEvaluators) == 0 && !missing && r.isCompared() {
-		f.noChangeNote = "No rate, score or response time of any bot changed significantly from its usual value."
-		if r.filter.Channel != "" { // the status page links an incident to its channel
-			f.noChangeNote = "The report found no significant change in this channel. It needs more chats than an alert does, " +
-				"so also check the report for all channels."
-		}
+		f.noChangeNote = "No rate, score or response time of any bot changed significantly from its usual value. " +
+			"A short period or a small channel can have too few chats to show a change."
 	}
 	return f
 }

@@ -78,7 +78,8 @@ func TestChangeIsDatedToTheDayThatExplainsIt(t *testing.T) {
 }
 
 func TestVerdictAllowsForSamplingAndDailySwings(t *testing.T) {
-	const unchanged = "What got worse or better: No rate, score or response time of any bot changed significantly from its usual value."
+	const unchanged = "What got worse or better: No rate, score or response time of any bot changed significantly from its usual value. " +
+		"A short period or a small channel can have too few chats to show a change."
 	for rate, want := range map[float64][]string{
 		0.422: {"worse", "What got worse: ", "#chart-containment-rate"},
 		0.425: {"", unchanged},
@@ -155,11 +156,4 @@ func TestIncidentIsDescribedInTheUnitOfItsSteps(t *testing.T) {
 		line := newTimeline(periodOf(t, "2026-11-30", "2026-12-14", pageNow), c.step)
 		assert.Equal(t, want, line.describe(c.steps))
 	}
-}
-
-func TestReportOfOneChannelDoesNotRuleOutAChange(t *testing.T) {
-	r := containmentByDay(t, 0.5, []float64{0.5, 0.5}, []float64{1000, 1000})
-	r.filter.Channel = "voice"
-	assert.Equal(t, "The report found no significant change in this channel. It needs more chats than an alert does, "+
-		"so also check the report for all channels.", r.significantChanges().noChangeNote)
 }
