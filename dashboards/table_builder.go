@@ -91,12 +91,12 @@ func (p *panel) tableQuery(name string, e promql.Expr) string {
 
 // shareColumn adds a column with the share of one count in another. The table must have a key column
 // for each of the dashboard's filters, because only the denominator applies them.
-func (p *panel) shareColumn(title string, part, whole collectors.Count, fields ...field) *panel {
+func (p *panel) shareColumn(title string, part, whole collectors.Count) *panel {
 	b := p.board
 	// The exporter has no series for a count until its first event.
 	none := promql.Number(0).Mul(promql.Rules(b.cfg.matchers()...).Of(part.Series[0].Metric).Each().Sum(p.keys...))
 	parts := b.withoutFilters().Count(part, promql.Range, "", p.keys...).Or(none)
-	return p.column(title, parts.Per(b.total(count(whole), p.keys...)), slices.Concat(units[collectors.UnitRatio], fields)...)
+	return p.column(title, parts.Per(b.total(count(whole), p.keys...)), units[collectors.UnitRatio]...)
 }
 
 // kpiFields returns the settings for a KPI's unit and threshold colors. It also explains the

@@ -93,7 +93,6 @@ func (h reportHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.writeMessage(w, q, j.result.err)
 	case q.format == "html":
 		w.Header().Set("Content-Type", contentTypes[q.format])
-		//nolint:gosec // the name of the bot only selects the incidents, and is not written
 		_, _ = w.Write(h.withOpenIncidents(j.result.files[q.format], q.bot))
 	default:
 		name := j.result.fileName + "." + q.format
