@@ -2,6 +2,7 @@ package report
 
 import (
 	"math"
+	"slices"
 	"testing"
 	"time"
 
@@ -143,7 +144,9 @@ func TestPeriodsHaveTheSameTimesOfDayDespiteAClockChange(t *testing.T) {
 
 func TestLongTimeoutExplainsTheHandoversOfADay(t *testing.T) {
 	r := &Report{timeline: newTimeline(parsePeriod(t, "2026-03-09", "2026-03-15"), Day)}
-	handovers := calmSeries(&collectors.ChatsHandoverRate, len(r.timeline.spans))
+	module := sharedCatalog()[slices.IndexFunc(sharedCatalog(), func(m *collectors.Module) bool { return m.Name == "handover" })]
+	rate := &module.KPIs[slices.IndexFunc(module.KPIs, func(k collectors.KPI) bool { return k.Name == handoverRateName })]
+	handovers := calmSeries(rate, len(r.timeline.spans))
 	handovers.now = observation{700, 7000, 7}
 	for _, c := range []struct {
 		hours time.Duration

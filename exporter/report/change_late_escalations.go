@@ -13,6 +13,9 @@ import (
 
 var defaultEscalationDelay = collectors.Defaults().Session.OperatorTimeout
 
+// handoverRateName is spelled out, so that the report compiles without the handover module.
+const handoverRateName = "Chat handover rate"
+
 // isDistortedIn reports whether steps are too short for the KPI with the given name.
 func isDistortedIn(step Step, kpi string) bool {
 	return kpi == collectors.Containment.Name && clockSteps[step] != 0
@@ -60,7 +63,7 @@ func (r *Report) isDueToLongDelay(c *change, all []*kpiSeries, tests int) bool {
 	if c.KPI != collectors.Containment.Name || t.escalationDelay <= defaultEscalationDelay {
 		return false
 	}
-	handovers := c.series.sibling(all, &collectors.ChatsHandoverRate)
+	handovers := c.series.sibling(all, handoverRateName)
 	if handovers == nil || r.changeOf(handovers, t.verdict(handovers, tests), tests) != nil {
 		return false
 	}

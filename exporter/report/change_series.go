@@ -32,9 +32,9 @@ func (s *kpiSeries) bot() string { return s.row.Group[0] }
 func (s *kpiSeries) isTraffic() bool { return s.kpi.Unit == collectors.UnitCount }
 
 // sibling returns the same bot's series of a KPI, or nil.
-func (s *kpiSeries) sibling(all []*kpiSeries, k *collectors.KPI) *kpiSeries {
+func (s *kpiSeries) sibling(all []*kpiSeries, kpi string) *kpiSeries {
 	for _, other := range all {
-		if other.kpi.Name == k.Name && other.bot() == s.bot() {
+		if other.kpi.Name == kpi && other.bot() == s.bot() {
 			return other
 		}
 	}
@@ -107,7 +107,7 @@ func (r *Report) allSeries() (list []*kpiSeries) {
 	}
 	for _, s := range list {
 		// The chats themselves keep the default, because an earlier loss of traffic must not pass for days off.
-		if chats := s.sibling(list, &collectors.Chats); chats != nil && s != chats {
+		if chats := s.sibling(list, collectors.Chats.Name); chats != nil && s != chats {
 			r.timeline.findWeekend(s, chats)
 		}
 	}
