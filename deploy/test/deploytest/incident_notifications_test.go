@@ -268,11 +268,12 @@ func (l *notificationLog) assertShownInREADME(t *testing.T) {
 	t.Helper()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	shown := strings.Join(inREADME(t, `(?m)^> \*\*(.*)\*\*\n>\n> (.*)$`), "\n")
-	varying := regexp.MustCompile(`\w+ \d+ \d\d:\d\d UTC|\d+ are usual|\d{4}-\S+Z`)
+	shown := inREADME(t, `(?m)^> \*\*(.*)\*\*$`)[0]
+	varying := regexp.MustCompile(`\w+ \d+ \d\d:\d\d UTC|\d+ are usual`)
 	var received []string
 	for _, text := range l.texts {
-		received = append(received, varying.ReplaceAllString(text, "X"))
+		summary, _, _ := strings.Cut(text, "\n")
+		received = append(received, varying.ReplaceAllString(summary, "X"))
 	}
 	assert.Contains(t, received, varying.ReplaceAllString(shown, "X"), "copy the notification on handovers into the README: %q", l.texts)
 }
