@@ -42,7 +42,7 @@ func glob(t *testing.T, pattern string) []string {
 	return list
 }
 
-func TestREADMECommandMergesAllRulesIntoOneFile(t *testing.T) {
+func TestREADMECommandMergesTheRequiredRulesIntoOneFile(t *testing.T) {
 	page, err := os.ReadFile(deploy + "/" + readmeFile)
 	require.NoError(t, err)
 	command := regexp.MustCompile("`(sed .*) > bot-exporter.yml`").FindSubmatch(page)
@@ -55,7 +55,11 @@ func TestREADMECommandMergesAllRulesIntoOneFile(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, text, 0o600))
 	list, alerts, err := Rules(Defaults())
 	require.NoError(t, err)
-	require.Contains(t, lint(t, file), fmt.Sprintf("SUCCESS: %d rules found", len(list)+len(alerts)))
+	required := len(list) + len(alerts)
+	for _, g := range optionalGroups(Defaults(), list) {
+		required -= len(g.Rules)
+	}
+	require.Contains(t, lint(t, file), fmt.Sprintf("SUCCESS: %d rules found", required))
 }
 
 // Bot names may contain any text, including template syntax, and must work in combination with the
