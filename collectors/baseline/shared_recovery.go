@@ -30,9 +30,6 @@ func (s *Subject) followsRecovery(test int, other *incident, minute int64) bool 
 	const (
 		// The starts of one problem in two channels can differ by this many minutes, because a small channel's start is a rough estimate.
 		maxStartError = 2 * minutesPerDay
-		// The log-likelihood ratio that the subject needs falls from the first limit to the second within the given minutes.
-		// The first limit is high because every early test is another chance to end an unfixed problem.
-		firstLimit, lastLimit, patience = 8, 1.3, 23.5 * minutesPerHour
 		// The size of a small channel's incident tends to be overestimated, so a recovery must rule out this share of it.
 		certainShare = 0.75
 		maxWait      = 3 * minutesPerDay
@@ -54,8 +51,19 @@ func (s *Subject) followsRecovery(test int, other *incident, minute int64) bool 
 		return false
 	}
 	size := certainShare * (total.excess() - after.excess()) / before
-	progress := min(float64(waited)/patience, 1)
-	return size > 0 && after.logRatioOfRecovery(size) > firstLimit+progress*(lastLimit-firstLimit)
+	return size > 0 && after.logRatioOfRecovery(size) > sharedRecoveryLimit(waited)
+}
+
+// sharedRecoveryLimit returns the log-likelihood ratio that a subject needs some minutes after another channel's recovery. It starts
+// high, because every early test is another chance to end an unfixed problem, and falls as the observations grow.
+func sharedRecoveryLimit(waited int64) float64 {
+	const atOnce, afterOneDay, afterTwoDays = 8, 1.3, 0.3
+	const almostADay = 23.5 * minutesPerHour // leaves time for the alert to resolve
+	days := float64(waited) / almostADay
+	if days < 1 {
+		return atOnce + days*(afterOneDay-atOnce)
+	}
+	return afterOneDay + min(days-1, 1)*(afterTwoDays-afterOneDay)
 }
 
 // evidenceSince returns the observations of the whole hours after a minute. It takes their usual value from other observations.
