@@ -63,8 +63,10 @@ func (r *Report) isDueToLongDelay(c *change, all []*kpiSeries, tests int) bool {
 	if c.KPI != collectors.Containment.Name || t.escalationDelay <= defaultEscalationDelay {
 		return false
 	}
+	hasChanged := func(s *kpiSeries) bool { return s != nil && r.changeOf(s, t.verdict(s, tests), tests) != nil }
 	handovers := c.series.sibling(all, handoverRateName)
-	if handovers == nil || r.changeOf(handovers, t.verdict(handovers, tests), tests) != nil {
+	abandoned := c.series.sibling(all, collectors.AbandonedChats.Name)
+	if handovers == nil || hasChanged(handovers) || hasChanged(abandoned) {
 		return false
 	}
 	requested := handovers.now.plus(handovers.before)

@@ -17,15 +17,25 @@ import (
 
 // botWithLateEscalations returns the events of a bot from 2 to 10 March. It has 100 chats an hour from 08:00 to 22:00, and 4
 // at other times. Every fourth chat is escalated, and so is every chat in an outage of two hours. No chat has an end event.
-func botWithLateEscalations(t *testing.T, outageStarts ...time.Time) (source *Events) {
+func botWithLateEscalations(t *testing.T, outageStarts ...time.Time) *Events {
+	return botWithOutagesOf(t, takeoverRequest, outageStarts...)
+}
+
+var takeoverRequest = event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover}
+
+// botWithOutagesOf is like botWithLateEscalations, but the other chats of an outage end with the given event.
+func botWithOutagesOf(t *testing.T, failure event.Event, outageStarts ...time.Time) (source *Events) {
 	var l chatLog
 	chat := 0
 	for at := time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC); at.Day() <= 10; chat++ {
 		var more []event.Event
 		isInOutage := func(start time.Time) bool { return !at.Before(start) && at.Sub(start) < 2*time.Hour }
-		if chat%4 == 0 || slices.ContainsFunc(outageStarts, isInOutage) {
-			more = append(more, event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover})
-		} else if chat%25 == 1 {
+		switch {
+		case chat%4 == 0:
+			more = append(more, takeoverRequest)
+		case slices.ContainsFunc(outageStarts, isInOutage):
+			more = append(more, failure)
+		case chat%25 == 1:
 			more = append(more, event.Event{Kind: event.MessageUser})
 		}
 		l.exchange(at, "shop", strconv.Itoa(chat), more...)
@@ -101,6 +111,15 @@ func TestLongOperatorTimeoutLowersContainmentOnlyAfterAnOutage(t *testing.T) {
 		assert.Empty(t, findings(timeout, "2026-03-02", "2026-03-08"), "the first week with a timeout of %s", timeout)
 	}
 	assert.Contains(t, findings(12*time.Hour, "2026-03-10", "2026-03-10"), "Containment rate from 08:00 to 10:00 on 10 March 0.0% 72.0%")
+}
+
+func TestLongOperatorTimeoutDoesNotExcuseAbandonedChats(t *testing.T) {
+	const timeout = 12 * time.Hour
+	unanswered := event.Event{Kind: event.MessageUser}
+	source := botWithOutagesOf(t, unanswered, time.Date(2026, 3, 10, 10, 0, 0, 0, time.UTC))
+	source.Config.Session.OperatorTimeout = timeout
+	r := mustMake(t, source, Options{Period: parsePeriod(t, "2026-03-10", "2026-03-10"), OperatorTimeout: timeout})
+	assert.Contains(t, strings.Join(findingLines(r), "\n"), "Containment rate from 10:00 to 13:00 on 10 March 31.6% 72.0%")
 }
 
 func TestOutageAtTheSameHoursAsLastWeekLowersContainment(t *testing.T) {
