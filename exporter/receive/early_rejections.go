@@ -1,6 +1,9 @@
 package receive
 
-import "net/http"
+import (
+	"io"
+	"net/http"
+)
 
 // This file handles the requests that are rejected before their token is checked, either by the
 // receiver or by the web server in front of it.
@@ -15,6 +18,10 @@ func (s *server) rejectBeforeAuth(w http.ResponseWriter, r *http.Request) bool {
 	case !s.isUnknownGRPCMethod(r):
 		return false
 	case isProbe(r):
+		if IsReadinessProbe(r) {
+			// HTTP/2 resets a stream whose request is incomplete, and some clients then drop the response.
+			_, _ = io.CopyN(io.Discard, r.Body, maxHealthRequest)
+		}
 		writeGRPCError(w, grpcUnimplemented, "unknown gRPC method: use "+grpcHealthMethod+" for health checks")
 	default:
 		s.unknownPath(w, r)

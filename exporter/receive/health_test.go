@@ -2,8 +2,10 @@ package receive
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -106,4 +108,14 @@ func TestUnknownGRPCMethodsNeedNoCredentialsAndProbesAreNotReported(t *testing.T
 		require.Equal(t, codes.Unimplemented, s.Code())
 		require.Equal(t, 1, r.refused(notFound), "a sender's mistake is counted")
 	})
+}
+
+func TestLoadBalancerProbeIsReadUpToALimit(t *testing.T) {
+	body := strings.NewReader(strings.Repeat("\x00", maxHealthRequest+1))
+	probe := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/AWS.ALB/healthcheck", body)
+	probe.Header.Set("Content-Type", grpcContentType)
+	response := httptest.NewRecorder()
+	newReceiverWithToken(t).ServeHTTP(response, probe)
+	require.Equal(t, "12", response.Header().Get("Grpc-Status"))
+	require.Equal(t, 1, body.Len(), "unread bytes")
 }
