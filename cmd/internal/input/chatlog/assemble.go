@@ -141,6 +141,7 @@ func (a *assembler) assemble(rows []entry) error {
 		narrowHandover(chats)
 		chats = splitChats(a.messages, timeouts)
 	}
+	a.stats.addReturnVisits(chats)
 	if repeatsScore(a.messages, len(chats)) {
 		chats = [][]entry{a.messages}
 	}

@@ -18,6 +18,9 @@ type chatStats struct {
 	escalatedChats int // those with a human agent or a handover
 	botOnlyChats   int
 
+	returnVisits       int // chats without a human agent that follow a marked chat with the same ID
+	markedReturnVisits int // those that are marked as a handover too
+
 	messages       [roleSkip]int
 	turns          [roleSkip]int // runs of consecutive messages with the same role
 	fallbacks      int
@@ -77,6 +80,21 @@ func (s *chatStats) add(chat []entry, pairs bool, anonymous string) {
 	endsSwapped := last.role == roleUser && previous.role != roleUser && previous.at == last.at
 	if endsSwapped && !pairs && 2*questions <= len(chat) {
 		s.swappedChats++
+	}
+}
+
+// addReturnVisits counts the chats of one ID that follow a handover.
+func (s *chatStats) addReturnVisits(chats [][]entry) {
+	wasMarked := false
+	for _, chat := range chats {
+		isMarked := slices.ContainsFunc(chat, marksHandover)
+		if wasMarked && !slices.ContainsFunc(chat, byOperator) {
+			s.returnVisits++
+			if isMarked {
+				s.markedReturnVisits++
+			}
+		}
+		wasMarked = isMarked
 	}
 }
 

@@ -292,6 +292,6 @@ func (c *converter) checkTimes() error {
 	if c.tolerant || !exceeds(withoutTime, messages+c.summary.Skipped[skipInternal], maxLostShare) {
 		return nil
 	}
-	return c.refuse("%d of %d messages have no readable time in column %s, the first in line %d; "+
-		"correct the times, or add --column time=NAME", withoutTime, messages, display(c.column(colTime).name), c.firstWithoutTime)
+	return c.refuse("%d of %d messages have no readable time in column %s, the first in line %d; correct the times, or %s",
+		withoutTime, messages, display(c.column(colTime).name), c.firstWithoutTime, c.remedyFor(map[string]int{skipNoTime: withoutTime}))
 }

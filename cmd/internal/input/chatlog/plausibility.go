@@ -15,6 +15,7 @@ const (
 	maxUserMessagesPerTurn = 1.5
 	maxBotMessagesPerTurn  = 3
 	minSurplusMessages     = 5 // a few consecutive messages say nothing about a small table
+	minReturnVisits        = 5
 
 	maxBotOnlyChatsPerUnanswered = 2 // above this ratio, the chats in which only the bot wrote are no sign of a mistake
 
@@ -93,6 +94,9 @@ func (r resultCheck) checkSides() {
 	case r.chats == 0:
 		r.warn("No message is from a user. %s", remedy)
 	case r.messages[roleUser] == r.allMessages():
+		if question := cmp.Or(r.column(colQuestion), r.column(colText)); question != nil && !r.given[colRole] {
+			remedy += " " + remedyWithoutAnswers(question)
+		}
 		r.warn("No message is an answer, so every chat counts as abandoned. %s", remedy)
 	case allEscalated && r.filled[colOperator]:
 		r.warnAboutEscalations(colOperator)
@@ -109,6 +113,10 @@ func (r resultCheck) checkSides() {
 			"If the order is wrong, add --column time=NAME. %s", r.openEndedChats, r.chats, remedy, skipRemedy)
 	case allEscalated && r.filled[colHandover] && r.given[colHandover]:
 		r.warnAboutEscalations(colHandover)
+	case r.filled[colHandover] && r.returnVisits >= minReturnVisits && exceeds(r.markedReturnVisits, r.returnVisits, maxEscalatedShare):
+		r.warn("%d of %d return visits after a handover count as escalated too, although no human agent wrote. "+
+			"If column %s keeps its value between visits, add --column handover= to count only the chats with a human agent.",
+			r.markedReturnVisits, r.returnVisits, display(r.column(colHandover).name))
 	}
 }
 
@@ -185,15 +193,22 @@ func (r resultCheck) checkUsers() {
 }
 
 // remedyFor says how to recover the rows that were skipped for the most frequent reason.
-func (l *layout) remedyFor(lost map[string]int) string {
+func (c *converter) remedyFor(lost map[string]int) string {
 	remedies := map[string]string{
 		skipNoRole:    "add --column role=NAME, or --role '=ROLE' to assign a role to the empty cells",
-		skipNoText:    "add " + l.flagsToAdd(colText) + ", or --column text= to count the rows without text",
+		skipNoText:    "add " + c.flagsToAdd(colText) + ", or --column text= to count the rows without text",
 		skipNoChat:    "add " + chatRemedy,
 		skipNoTime:    "add --column time=NAME",
-		skipEmptyPair: "add " + l.flagsToAdd(colQuestion, colAnswer),
+		skipEmptyPair: "add " + c.flagsToAdd(colQuestion, colAnswer),
 
 		rows.SkipUnreadList: "export the file with one list of chats or rows, and one list of messages in each chat",
+	}
+	if exceeds(c.usedRows, c.rows, maxLostShare) {
+		// Other rows have these values, and would lose them to another column or to a separation by pauses.
+		remedies[skipNoChat] = "add --column chat=NAME"
+		for _, reason := range []string{skipNoRole, skipNoChat, skipNoTime} {
+			remedies[reason] += ". If the column was renamed within the log, " + mergeRemedy + " instead"
+		}
 	}
 	main := ""
 	for _, reason := range slices.Sorted(maps.Keys(lost)) {
@@ -219,6 +234,8 @@ func (r resultCheck) checkUnusedRows() {
 	if exceeds(total, total+r.usedRows, maxLostShare) {
 		r.warn("%d of %d rows that may be messages are not counted%s. To count them, %s.",
 			total, total+r.usedRows, describeSkipped(lost), r.remedyFor(lost))
+	} else {
+		r.checkRenamedColumns()
 	}
 	if exceeds(r.skippedTexts, r.skippedTexts+r.usedRows, maxSkippedTextShare) {
 		r.warn("%d of %d rows with text are skipped because of their role or kind. If some are messages, add --role VALUE=ROLE.",

@@ -265,3 +265,32 @@ func TestUnknownRolesInNestedRepliesAreNotRefused(t *testing.T) {
 	require.Equal(t, "1 of 2 nested replies have no time", firstSentences(log.Summary.Warnings[1:]))
 	require.NotContains(t, fmt.Sprint(log.Summary), "secret")
 }
+
+func TestTheAdviceForALogOfOnlyQuestionsAddsTheAnswers(t *testing.T) {
+	for _, table := range []string{chatTable("role,text", "user,a", "user,b"), chatTable("question,answer", "a,", "b,")} {
+		warnings := readText(t, table).Summary.Warnings
+		require.Len(t, warnings, 1)
+
+		log := readText(t, table, suggestedFlags(warnings[0])[0]...)
+		require.Empty(t, log.Summary.Warnings)
+		require.Equal(t, 4, log.Len())
+	}
+}
+
+// Each customer has three visits, and a human agent answers the second visit.
+func TestHandoverFlagThatStaysTrueCausesAWarning(t *testing.T) {
+	const warning = "5 of 5 return visits after a handover count as escalated too, although no human agent wrote"
+	for _, test := range []struct{ id, flags, want string }{{"chat", "011", warning}, {"phone", "111", warning}, {"chat", "010", ""}} {
+		var table strings.Builder
+		table.WriteString(test.id + ",time,role,text,escalated\n")
+		for customer := range 5 {
+			for visit, replier := range []string{"bot", "operator", "bot"} {
+				for i, author := range []string{"user", replier} {
+					fmt.Fprintf(&table, "c%d,%d,%s,a,%c\n", customer, 1740823200+200_000*visit+i, author, test.flags[visit])
+				}
+			}
+		}
+		require.Equal(t, test.want, firstSentences(readText(t, table.String()).Summary.Warnings), test)
+		require.Empty(t, readText(t, table.String(), "column handover=").Summary.Warnings, test)
+	}
+}

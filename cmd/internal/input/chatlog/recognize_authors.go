@@ -2,6 +2,7 @@ package chatlog
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -53,9 +54,9 @@ func (l *layout) refuseWithoutAuthors() error {
 	// A column such as "text" can have the messages of both sides.
 	named := questionNames.best(l.columns, func(c *column) bool { return c.filled() && !c.outer && !textNames.has(c) })
 	if question := cmp.Or(l.column(colQuestion), first(named)); question != nil {
-		return l.refuse("found questions in column %s, but no answers; add --column answer=NAME. If the log omits the answers and the bot "+
-			"answered every row, add %s %s. If the column has the answers too, use --column role=NAME instead. %s",
-			display(question.name), columnFlag(colQuestion, question), columnFlag(colAnswer, question), ifSummary)
+		return l.refuse("found questions in column %s, but no answers; add --column answer=NAME. %s "+
+			"If the column has the answers too, use --column role=NAME instead. %s",
+			display(question.name), remedyWithoutAnswers(question), ifSummary)
 	}
 	if answer := l.column(colAnswer); answer != nil {
 		return l.refuse("found answers in column %s, but no questions; add --column question=NAME. If the log omits the questions, add %s",
@@ -63,6 +64,11 @@ func (l *layout) refuseWithoutAuthors() error {
 	}
 	return l.refuse("cannot tell who wrote each message; add --column role=NAME, or --column question=NAME --column answer=NAME "+
 		"if each row has a question and its answer. %s", ifSummary)
+}
+
+func remedyWithoutAnswers(question *column) string {
+	return fmt.Sprintf("If the log omits the answers and the bot answered every row, add %s %s.",
+		columnFlag(colQuestion, question), columnFlag(colAnswer, question))
 }
 
 // findPair looks for a question and an answer, and uses them only if it finds both.

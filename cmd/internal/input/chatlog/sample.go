@@ -48,7 +48,7 @@ type column struct {
 	values []string // the cells that are not empty
 	used   bool
 
-	hasLateValues bool // the column is empty in the sample, but not after it
+	span rowSpan // covers all rows that have been scanned, not only the sample
 }
 
 // maxKeyDepth is the largest number of parts that a known name has.

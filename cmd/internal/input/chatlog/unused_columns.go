@@ -8,16 +8,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog/rows"
 )
 
-// noteLateValues marks the columns whose first value is in row, so that they are listed if they stay unused.
-func (s *scanner) noteLateValues(row rows.Row) {
-	for i, cell := range row.Cells {
-		c := s.columns[i]
-		if cell != "" && !c.filled() && !c.hasLateValues {
-			c.hasLateValues = c.cell(row) != ""
-		}
-	}
-}
-
 // unusedColumns returns the columns that have values but no meaning. Nested keys come last.
 func (l *layout) unusedColumns() []*column {
 	used := map[*column]bool{}
@@ -29,7 +19,7 @@ func (l *layout) unusedColumns() []*column {
 	}
 	var unused []*column
 	for _, c := range l.columns {
-		hasValues := c.filled() || c.hasLateValues
+		hasValues := c.filled() || c.span.count > 0
 		if hasValues && !used[c] && c.name != rows.ChatNumber {
 			unused = append(unused, c)
 		}
