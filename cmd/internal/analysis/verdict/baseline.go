@@ -77,6 +77,19 @@ func (b baseline) prefer(match func(*measurement) bool) baseline {
 	return b
 }
 
+// preferDaysLike keeps only the same kind of day as the new period, if the other days differ. Days off can differ among themselves,
+// as in a shop that opens on Saturdays. One earlier week cannot tell that from an outage.
+func (b baseline) preferDaysLike(now *period) baseline {
+	like := b.prefer(func(m *measurement) bool { return sameKindOfDay(m.period, now) })
+	if now.weekend < 1 {
+		return like
+	}
+	if sameWeekday := like.prefer(func(m *measurement) bool { return m.days%7 == 0 }); len(sameWeekday.days) > 1 {
+		return sameWeekday
+	}
+	return like
+}
+
 func sameKindOfDay(a, b *period) bool { return calendar.SameKind(a.weekend, b.weekend) }
 
 func (p *period) hasBothKindsOfDay() bool { return p.weekend > 0 && p.weekend < 1 }
@@ -85,7 +98,7 @@ func (p *period) hasBothKindsOfDay() bool { return p.weekend > 0 && p.weekend < 
 // It drops weekends or working days if they differ, the days before an earlier release or another
 // lasting change, and incidents.
 func (b baseline) typical(now *period, previousRelease time.Time) baseline {
-	b = b.prefer(func(m *measurement) bool { return sameKindOfDay(m.period, now) })
+	b = b.preferDaysLike(now)
 	b = b.prefer(func(m *measurement) bool { return !m.From.Before(previousRelease) })
 	if len(b.days) < minDaysForOutliers {
 		return b

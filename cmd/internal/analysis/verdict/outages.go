@@ -131,7 +131,7 @@ func (b baseline) badDays(now *measurement, previousRelease time.Time) []measure
 		isBroken := b.k.showsFailure && b.k.isCollapse(level, best)
 		return !isBroken && !b.k.isFarWorse(level, now)
 	}
-	like := b.prefer(func(m *measurement) bool { return sameKindOfDay(m.period, now.period) })
+	like := b.preferDaysLike(now.period)
 	if level := like.clusters()[0].middleDay(); !b.k.isCollapse(level, best) || mayBeStandard(level) {
 		b = like
 	}
