@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -29,7 +30,7 @@ func simulateDaysOff(t *testing.T, firstDate, chatsOnDayOff int, faults map[int]
 		for n := range chats {
 			at := inNovember(float64(firstDate+day) + float64(n)/float64(chats))
 			kinds := []event.Kind{event.MessageUser, event.MessageBot, event.MessageUser, event.MessageBot}
-			if random.Float64() < max(abandonment, faults[day]) {
+			if random.Float64() < cmp.Or(faults[day], abandonment) {
 				kinds = kinds[:3]
 			}
 			chat := fmt.Sprint(day, "-", n)
@@ -78,6 +79,35 @@ func TestReportWhyAndVerdictAgreeOnDaysOff(t *testing.T) {
 				assert.Equal(t, saysWorse, whySays(t, file, kpi, days(day, day)), "why with %v", faults)
 				assert.Equal(t, saysWorse, verdictSays(t, file, "Containment rate", days(day, day)), "verdict with %v", faults)
 			}
+		})
+	}
+}
+
+func TestOutageDoesNotIncludeTheUsualDaysOffNextToIt(t *testing.T) {
+	testutil.Slow(t)
+	for day, want := range map[int]string{18: "on Friday, 20 November", 19: "on Saturday, 21 November", 20: "on Sunday, 22 November"} {
+		file := simulateDaysOff(t, 2, 180, map[int]float64{day: 0.75})
+		_, out, _ := runCommand(t, "", "report", file, "--from=2026-11-16", "--to=2026-11-22")
+		assert.Contains(t, out, "shop: Abandonment rate "+want)
+	}
+}
+
+// The days 5, 12 and 19 are Saturdays.
+func TestVerdictTellsSundaysFromSaturdays(t *testing.T) {
+	testutil.Slow(t)
+	const inDoubt, worse, ordinary = "the release is in doubt", "significantly worse", "there are too few chats"
+	for name, c := range map[string]struct {
+		faults     map[int]float64
+		date, want string
+	}{
+		"a usual Sunday":               {map[int]float64{5: 0.08, 12: 0.08, 19: 0.08}, "2026-11-22", ordinary},
+		"a Saturday like a Sunday":     {map[int]float64{5: 0.08, 12: 0.08}, "2026-11-21", worse},
+		"an outage like last Sunday's": {map[int]float64{13: 0.55, 20: 0.55}, "2026-11-22", worse},
+		"a total failure every Sunday": {map[int]float64{6: 1, 13: 1, 20: 1}, "2026-11-22", inDoubt},
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, out, _ := runCommand(t, "", "verdict", simulateDaysOff(t, 2, 600, c.faults), "--from="+c.date, "--to="+c.date)
+			assert.Regexp(t, "Verdict: .*"+c.want, out)
 		})
 	}
 }

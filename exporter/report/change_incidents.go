@@ -136,15 +136,20 @@ func (s *incidentSearch) candidates() (list []stepRange) {
 // trim removes the steps at both ends that may be noise. The milder a step is compared with the most significant step, the more
 // evidence it needs.
 func (s *incidentSearch) trim(steps stepRange) stepRange {
+	var peak observation
 	var peakShift, peakDeviations float64
 	for i := steps.first; i < steps.end; i++ {
 		if shift, deviations := s.compareStep(i, steps.first); deviations > peakDeviations {
+			peak = s.spans[i]
 			peakShift = shift
 			peakDeviations = deviations
 		}
 	}
 	trimmed := stepRange{first: steps.end - 1}
 	for i := steps.first; i < steps.end; i++ {
+		if s.isUsualDayOff(i, steps.first) && s.direction*s.rise(peak, s.spans[i]) >= outlierDeviations {
+			continue
+		}
 		shift, deviations := s.compareStep(i, steps.first)
 		isClear := shift >= peakShift/4 && deviations >= clearlyWorse
 		if shift >= peakShift/2 || isClear || deviations >= min(beyondDoubt, peakDeviations) {
@@ -153,6 +158,13 @@ func (s *incidentSearch) trim(steps stepRange) stepRange {
 		}
 	}
 	return trimmed
+}
+
+// isUsualDayOff reports whether a step of an incident is a day off that was about as bad in an earlier week.
+func (s *incidentSearch) isUsualDayOff(step, first int) bool {
+	earlier := s.counterpart(step)
+	wasWorse := s.direction*s.rise(earlier, s.baseline(first)) >= clearlyWorse
+	return s.timeline.isDayOff(s.kpiSeries, step) && wasWorse && s.direction*s.rise(s.spans[step], earlier) < clearlyWorse
 }
 
 // test returns the incident of the given steps. There is none if the KPI is like this every week, such as on each weekend.
