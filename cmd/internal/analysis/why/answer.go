@@ -195,6 +195,9 @@ func (s *sample) describe(f finding, from, until time.Time) Answer {
 	now, before := s.cases[at:], s.cases[:at]
 	all := candidate{}
 	a := Answer{Since: from, Until: until, Now: share(now, all), Before: share(before, all), Chats: exampleChats(s.cases, all)}
+	if !from.IsZero() {
+		a.Chats = exampleChats(now, all)
+	}
 	for i := range f.patterns {
 		p := &f.patterns[i]
 		a.Patterns = append(a.Patterns, Pattern{s.attributes(p.candidate), p.period.From, p.cycle == week, p.now, p.usual})

@@ -228,3 +228,10 @@ func TestExamplesGetTheirCausesAndFigures(t *testing.T) {
 		golden.File(t, file, string(txtar.Format(archive)))
 	}
 }
+
+func TestExampleChatsDoNotPrecedeTheGivenStart(t *testing.T) {
+	for traffic, want := range map[string]int{"0-8 10 ask": 0, "0-8 10 ask\n8-9 1 ask": 1} {
+		_, a := explainExample(t, "Abandonment rate --from=8\n0-10 100 ask reply\n"+traffic)
+		assert.Len(t, a.Chats, want, traffic)
+	}
+}
