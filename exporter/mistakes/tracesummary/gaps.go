@@ -62,11 +62,12 @@ func (r *Report) gapBetweenCallsAndTurns() (w Warning, ok bool) {
 	inChats := r.ChatMode == ChatsEnabled
 	outside := r.evidence(CallOutsideTurn)
 	empty := r.evidence(TurnWithoutCalls)
+	hasGap := outside.hasLargeGap(minCallsOutsideTurns) || empty.hasLargeGap(minTurnsWithoutCalls)
 
 	switch {
 	case r.needsNoLLM(), r.usesGateway():
 		return Warning{}, false
-	case inChats && outside.hasLargeGap(minCallsOutsideTurns) && r.endsTurnsEarly():
+	case inChats && hasGap && r.endsTurnsEarly():
 		return turnsEndEarly, true
 	case inChats && empty.hasLargeGap(minTurnsWithoutCalls):
 		return r.explainTurnsWithoutCalls(), true

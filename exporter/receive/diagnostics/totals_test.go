@@ -55,6 +55,7 @@ func TestLargeGapCausesOneWarningUntilItsAdviceIsFollowed(t *testing.T) {
 	const toolLoops = "tools inside LLM spans.*calls, tokens and cost can be too low"
 	loop := parent(call.attributes, outgoingPost, tool("search"), outgoingPost)
 	noID := request("", call)
+	cannedRun := testSpan{attributes: cannedTurn.attributes + " gen_ai.operation.name=invoke_agent gen_ai.agent.name=a", quick: true}
 	fixedChats := chatting(times(14, goodTurn))
 	fixedTools := chatting(times(2, toolTurn))
 	for name, c := range map[string]warningCase{
@@ -93,6 +94,7 @@ func TestLargeGapCausesOneWarningUntilItsAdviceIsFollowed(t *testing.T) {
 		"only an HTTP client":       {sends(shop, outgoingPost), "no spans for LLM calls", sends(shop, call)},
 		"lost context":              {chatting(times(3, turn("c", "u"), agent(call))), "turns without LLM calls.*current span", fixedChats},
 		"turn ends before its call": {chatting(times(3, cannedTurn, call)), endsEarly, fixedChats},
+		"agent run ends early":      {chatting(times(3, cannedRun), times(3, call)), endsEarly, fixedChats},
 		"route returns a stream":    {chatting(times(3, request("", turn("c", "u"), call))), endsEarly, fixedChats},
 		"menu bot with a job":       {chatting(times(6, cannedTurn), times(1, call)), "turns without LLM calls", fixedChats},
 		"menu bot":                  {chatting(times(3, request("session.id=c"))), `session.id\).*set gen_ai.conversation.id`, fixedChats},
