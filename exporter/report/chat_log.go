@@ -93,7 +93,7 @@ func (l *ChatLog) advice(signals ...*collectors.Signal) string {
 		isAboutAgents := s == anyHandovers || s.Inferred && s.Reveals == collectors.AspectHandover
 		if isAboutAgents && l.mayHideAgents() {
 			forAgents = " If only the sender's name tells human agents from the bot, add --column operator=NAME, " +
-				"and --role VALUE=bot for each name of the bot."
+				"and --role VALUE=bot for each name of the bot. If the role column has the names, use --role VALUE=operator instead."
 		}
 		if s.Columns != nil && l.columnOf(s) == "" {
 			flags = appendNew(flags, "--column "+s.Columns[0]+"=NAME")
@@ -118,15 +118,17 @@ func (r *Report) chatLog() *ChatLog {
 	return r.result.file.chatLog
 }
 
-// LayoutNotes returns the reason for each KPI that is unknown because the layout of a chat log dictates it. CSV and
-// JSON have no place for these reasons, so the caller must show them.
+// LayoutNotes returns the reason for each KPI that is unknown because the layout of a chat log dictates it, and the note on a
+// containment rate that may be too high. CSV and JSON have no place for these notes, so the caller must show them.
 func (r *Report) LayoutNotes() (notes []string) {
 	for _, rows := range r.rowsByKPI() {
 		if len(rows) == 1 && rows[0].unknown() && rows[0].missing.HiddenBy != 0 {
 			notes = append(notes, rows[0].KPI+": "+rows[0].description)
+		} else if rows[0].KPI == collectors.Containment.Name {
+			notes = append(notes, r.containmentNote())
 		}
 	}
-	return notes
+	return nonEmpty(notes)
 }
 
 func appendNew(list []string, text string) []string {
