@@ -20,17 +20,25 @@ import (
 // abandonment are followed by two days off with 30% abandonment. The faults set other rates for some days, counted from 0.
 func simulateDaysOff(t *testing.T, firstDate, chatsOnDayOff int, faults map[int]float64) string {
 	t.Helper()
+	return simulateDays(t, firstDate, 22, func(day int) (int, float64) {
+		if day%7 >= 5 {
+			return chatsOnDayOff, cmp.Or(faults[day], 0.3)
+		}
+		return 600, cmp.Or(faults[day], 0.08)
+	})
+}
+
+// simulateDays returns a file with some days of a bot from a date in November. The function describes each day, counted from 0.
+func simulateDays(t *testing.T, firstDate, days int, describe func(day int) (chats int, abandonment float64)) string {
+	t.Helper()
 	random := rand.New(rand.NewPCG(uint64(firstDate), 0))
 	var text []byte
-	for day := range 22 {
-		chats, abandonment := 600, 0.08
-		if day%7 >= 5 {
-			chats, abandonment = chatsOnDayOff, 0.3
-		}
+	for day := range days {
+		chats, abandonment := describe(day)
 		for n := range chats {
 			at := inNovember(float64(firstDate+day) + float64(n)/float64(chats))
 			kinds := []event.Kind{event.MessageUser, event.MessageBot, event.MessageUser, event.MessageBot}
-			if random.Float64() < cmp.Or(faults[day], abandonment) {
+			if random.Float64() < abandonment {
 				kinds = kinds[:3]
 			}
 			chat := fmt.Sprint(day, "-", n)
@@ -109,5 +117,66 @@ func TestVerdictTellsSundaysFromSaturdays(t *testing.T) {
 			_, out, _ := runCommand(t, "", "verdict", simulateDaysOff(t, 2, 600, c.faults), "--from="+c.date, "--to="+c.date)
 			assert.Regexp(t, "Verdict: .*"+c.want, out)
 		})
+	}
+}
+
+// The data has only one earlier week, so it has each day off only once.
+func TestSecondWeekendIsNoIncident(t *testing.T) {
+	testutil.Slow(t)
+	const kpi = "Abandonment rate"
+	const inDoubt, worse = 4, 3
+	type day struct {
+		chats       int
+		abandonment float64
+	}
+	dayOff := day{180, 0.3}
+	for name, c := range map[string]struct {
+		weekday       int // 0 is Monday
+		earlier, now  day
+		why           string
+		verdictStatus int
+	}{
+		"Wednesday off":                      {2, dayOff, dayOff, saysNothing, inDoubt},
+		"Saturday off":                       {5, dayOff, dayOff, saysNothing, inDoubt},
+		"Sunday off":                         {6, dayOff, dayOff, saysNothing, inDoubt},
+		"an outage on the day off":           {2, dayOff, day{180, 0.6}, saysWorse, worse},
+		"a total failure on both days off":   {2, day{180, 1}, day{180, 1}, saysWorse, worse},
+		"a milder outage than last week's":   {2, day{180, 0.9}, dayOff, saysWorse, worse},
+		"an outage on two busy Sundays":      {6, day{600, 0.3}, day{600, 0.3}, saysWorse, worse},
+		"an outage on two busy Wednesdays":   {2, day{600, 0.3}, day{600, 0.3}, saysWorse, worse},
+		"an outage after a quiet Wednesday":  {2, dayOff, day{600, 0.3}, saysWorse, worse},
+		"lost traffic after a bad Wednesday": {2, day{600, 0.3}, dayOff, saysWorse, worse},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			file := simulateDays(t, 2, 15, func(n int) (int, float64) {
+				d := cmp.Or(map[int]day{c.weekday: c.earlier, c.weekday + 7: c.now}[n], day{600, 0.08})
+				return d.chats, d.abandonment
+			})
+			date := fmt.Sprintf("2026-11-%02d", 9+c.weekday)
+			period := []string{"--from=" + date, "--to=" + date}
+			assert.Equal(t, c.why, whySays(t, file, kpi, period))
+			code, out, _ := runCommand(t, "", slices.Concat([]string{"verdict", file}, period)...)
+			assert.Equal(t, c.verdictStatus, code, out)
+		})
+	}
+}
+
+func TestWhyKnowsABusyWeekendAfterOneWeek(t *testing.T) {
+	testutil.Slow(t)
+	saturday := []string{"--from=2026-11-14", "--to=2026-11-14"}
+	assert.Equal(t, saysNothing, whySays(t, simulateDaysOff(t, 2, 600, nil), "Abandonment rate", saturday))
+}
+
+func TestWhyGivesNoRateForADayWithoutChats(t *testing.T) {
+	testutil.Slow(t)
+	file := simulateDaysOff(t, 2, 0, nil)
+	for question, want := range map[string]string{
+		"BotChatsAbandoned": "Since 2026-11-22 00:00 UTC, there have been no chats.",
+		"BotTrafficStopped": "Since 2026-11-22 00:00 UTC, no chats were expected, because the same hours of earlier weeks had none.",
+	} {
+		code, out, _ := runCommand(t, "", "why", question, file, "--from=2026-11-22", "--to=2026-11-22")
+		assert.Zero(t, code)
+		assert.Equal(t, want+"\n\nNo likely cause was found.\nFor other things to check, see the runbook for the "+question+" alert.\n", out)
 	}
 }

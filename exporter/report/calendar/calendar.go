@@ -19,7 +19,10 @@ func MaxFactor(onWeekend bool) float64 {
 }
 
 // Weekend holds a bot's days off. The zero value is Saturday and Sunday.
-type Weekend struct{ days weekdays }
+type Weekend struct {
+	days       weekdays
+	quiet, bad weekdays // see quietWeekdays and badWeekdays; they can include working days
+}
 
 // weekdays is a set with one bit for each time.Weekday.
 type weekdays uint8
@@ -41,6 +44,16 @@ func (w weekdays) hasRun(run weekdays) bool { return w&(run|run.neighbors()) == 
 // Contains reports whether t falls on a day off.
 func (w Weekend) Contains(t time.Time) bool {
 	return cmp.Or(w.days, saturdayAndSunday).has(t.Weekday())
+}
+
+// IsQuiet reports whether t falls on a day off that has little traffic.
+func (w Weekend) IsQuiet(t time.Time) bool { return (w.days & w.quiet).has(t.Weekday()) }
+
+// IsUsuallyBad reports whether t falls on a day off that always has many failures. With ordinary traffic, that must hold for all
+// days off, because a single bad day is more likely an outage.
+func (w Weekend) IsUsuallyBad(t time.Time) bool {
+	allAreBad := w.days&^w.bad == 0
+	return (w.days & w.bad).has(t.Weekday()) && (w.IsQuiet(t) || allAreBad)
 }
 
 // Share returns the share of a time range that falls on days off.
@@ -71,16 +84,14 @@ func FindWeekend(days []Day) Weekend {
 	if len(days) == 0 {
 		return Weekend{}
 	}
-	quiet := quietWeekdays(days)
-	bad := badWeekdays(days)
+	w := Weekend{days: saturdayAndSunday, quiet: quietWeekdays(days), bad: badWeekdays(days)}
 	switch {
-	case quiet&^saturdayAndSunday != 0 && !bad.hasRun(saturdayAndSunday):
-		return Weekend{quiet}
-	case quiet == 0 && bad.hasRun(fridayAndSaturday):
-		return Weekend{fridayAndSaturday}
-	default:
-		return Weekend{}
+	case w.quiet&^saturdayAndSunday != 0 && !w.bad.hasRun(saturdayAndSunday):
+		w.days = w.quiet
+	case w.quiet == 0 && w.bad.hasRun(fridayAndSaturday):
+		w.days = fridayAndSaturday
 	}
+	return w
 }
 
 // quietWeekdays returns the weekdays that always have little traffic. An outage or a holiday is quiet too, so a weekday must have

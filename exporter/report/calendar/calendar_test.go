@@ -12,7 +12,8 @@ import (
 
 var monday = time.Date(2026, 11, 2, 0, 0, 0, 0, time.UTC)
 
-func TestDaysOffAreFoundInTheTraffic(t *testing.T) {
+// weekendOf returns the days off of a bot whose days are given as one letter each, starting on a Monday.
+func weekendOf(fromMonday string) Weekend {
 	kinds := map[rune]Day{
 		'W': {Traffic: 1000, FailureRate: 0.08}, // a working day
 		'S': {Traffic: 760, FailureRate: 0.08},  // almost a quarter less traffic
@@ -20,9 +21,31 @@ func TestDaysOffAreFoundInTheTraffic(t *testing.T) {
 		'q': {Traffic: 300, FailureRate: 0.08},  // quiet
 		'b': {Traffic: 1000, FailureRate: 0.15}, // almost twice the failures
 		'B': {Traffic: 1000, FailureRate: 0.17}, // more than twice
+		'Q': {Traffic: 300, FailureRate: 0.3},   // quiet, with many failures
 		'9': {Traffic: 9},
 		'0': {},
 	}
+	var days []Day
+	for n, kind := range fromMonday {
+		day := kinds[kind]
+		day.Weekday = monday.AddDate(0, 0, n).Weekday()
+		days = append(days, day)
+	}
+	return FindWeekend(days)
+}
+
+// namesOf lists the weekdays that match.
+func namesOf(matches func(time.Time) bool) string {
+	var names []string
+	for n := range 7 {
+		if at := monday.AddDate(0, 0, n); matches(at) {
+			names = append(names, at.Format("Mon"))
+		}
+	}
+	return strings.Join(names, " ")
+}
+
+func TestDaysOffAreFoundInTheTraffic(t *testing.T) {
 	for name, c := range map[string]struct{ fromMonday, want string }{
 		"no data":                          {"", "Sat Sun"},
 		"one day":                          {"W", "Sat Sun"},
@@ -48,20 +71,25 @@ func TestDaysOffAreFoundInTheTraffic(t *testing.T) {
 		"a bad weekend and quiet weekdays": {"qqWWWBB", "Sat Sun"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			var days []Day
-			for n, kind := range c.fromMonday {
-				day := kinds[kind]
-				day.Weekday = monday.AddDate(0, 0, n).Weekday()
-				days = append(days, day)
-			}
-			weekend := FindWeekend(days)
-			var got []string
-			for n := range 7 {
-				if at := monday.AddDate(0, 0, n); weekend.Contains(at) {
-					got = append(got, at.Format("Mon"))
-				}
-			}
-			assert.Equal(t, c.want, strings.Join(got, " "))
+			assert.Equal(t, c.want, namesOf(weekendOf(c.fromMonday).Contains))
+		})
+	}
+}
+
+func TestDaysOffCanBeQuietOrBad(t *testing.T) {
+	for name, c := range map[string]struct{ fromMonday, quiet, bad string }{
+		"no data":                   {"", "", ""},
+		"a quiet weekend":           {"WWWWWqq", "Sat Sun", ""},
+		"a quiet and bad Sunday":    {"WWWWWWQ", "Sun", "Sun"},
+		"a busy and bad Sunday":     {"WWWWWWB", "", ""},
+		"a busy and bad weekend":    {"WWWWWBB", "", "Sat Sun"},
+		"one of two Sundays is bad": {"WWWWWWQWWWWWWq", "Sun", ""},
+		"quiet working days":        {"qqWWWBB", "", "Sat Sun"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			weekend := weekendOf(c.fromMonday)
+			assert.Equal(t, c.quiet, namesOf(weekend.IsQuiet))
+			assert.Equal(t, c.bad, namesOf(weekend.IsUsuallyBad))
 		})
 	}
 }
@@ -69,5 +97,5 @@ func TestDaysOffAreFoundInTheTraffic(t *testing.T) {
 func TestShareIsThePartOfARangeOnDaysOff(t *testing.T) {
 	wednesdayToSaturday := timetext.TimeRange{From: monday.AddDate(0, 0, 2), To: monday.AddDate(0, 0, 6)}
 	assert.Equal(t, 0.25, Weekend{}.Share(wednesdayToSaturday))
-	assert.Equal(t, 0.5, Weekend{fridayAndSaturday}.Share(wednesdayToSaturday))
+	assert.Equal(t, 0.5, Weekend{days: fridayAndSaturday}.Share(wednesdayToSaturday))
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -199,35 +198,6 @@ func (c *Collector) shareOf(record *chats.Record, i int) float64 {
 	ofUser := c.Counter(chats.RepeatedRate.PerChat.Denominator, "")
 	turns := func(i int) float64 { return max(ofBot.InPart(&record.Parts[i]), ofUser.InPart(&record.Parts[i]), 1) }
 	return turns(i) / (turns(0) + turns(1))
-}
-
-// findWeekend sets the days off of all periods. Only the baseline counts, so that a bad release cannot pass for a day off.
-func (p *periods) findWeekend() {
-	var days []calendar.Day
-	for _, b := range p.baseline {
-		for _, hours := range lookback.ComparableDays([]timetext.TimeRange{b.TimeRange}) {
-			days = append(days, b.calendarDay(hours))
-		}
-	}
-	daysOff := calendar.FindWeekend(days)
-	for _, period := range append(p.all(), p.earlier...) {
-		period.daysOff = daysOff
-		period.weekend = daysOff.Share(period.TimeRange)
-	}
-}
-
-// calendarDay counts the chats that started in some hours of one day. The abandoned chats are the failures.
-func (p *period) calendarDay(hours timetext.TimeRange) calendar.Day {
-	from := hours.From.UnixNano()
-	to := hours.To.UnixNano()
-	var all, abandoned float64
-	for i := range p.samples {
-		if s := &p.samples[i]; engaged(s) && from <= s.Start && s.Start < to {
-			all++
-			abandoned += oneIf(s.End.Outcome == session.Abandoned)
-		}
-	}
-	return calendar.Day{Weekday: hours.From.Weekday(), Traffic: all, FailureRate: abandoned / max(1, all)}
 }
 
 // groupByUser sets the cluster and weight of each sample. The chats of one user are not independent

@@ -28,7 +28,6 @@ func (c *comparer) reviewTrafficGaps(b baseline, now *measurement, t *test, alph
 	ordinary.readings = fmt.Sprintf("The release has %.0f chats with a user message. The baseline has %.0f, but would have had about %.0f "+
 		"without its unusually quiet hours. Either those hours were an outage and the release loses chats, or the traffic moved to other hours.",
 		t.New, t.Old, ordinary.Old)
-	c.doubt(b.k.Name, "%s", ordinary.readings)
 	*t = ordinary
 }
 

@@ -74,6 +74,12 @@ func (c *comparer) compareVolume(alpha float64) {
 	if t.Assessment != Worse && !t.suspect && !t.undecided {
 		c.reviewTrafficGaps(active, &now, &t, alpha)
 	}
+	c.reviewDayOff(k, &t, func(day *period) (test, bool) {
+		return c.test(baseline{k, []measurement{count(day, start)}}, &now, 0, alpha), true
+	})
+	if t.readings != "" {
+		c.doubt(k.Name, "%s", t.readings)
+	}
 	c.record(k, &t)
 	usual := silence.typical(c.new, c.previousRelease).middleDay().value
 	if t.Assessment != Worse && usual > maxSilentChats {

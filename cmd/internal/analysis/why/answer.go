@@ -37,6 +37,8 @@ type Answer struct {
 	Weighted   *float64
 	MayBeOlder bool // the problem may have begun before Since, in a gap between Cases.Periods
 	SideBySide bool // a new release was compared with the releases that ran at the same time
+	// UsuallyClosed is true if the question is about traffic, and the same hours of earlier weeks had no chats.
+	UsuallyClosed bool
 }
 
 // Attributes are the dimension values that the cases of a Cause or a Pattern have in common.

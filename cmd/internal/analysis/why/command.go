@@ -89,6 +89,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			judgedUntil = cut
 		}
 		switch {
+		case answer.UsuallyClosed:
 		case answer.Now.All+answer.Before.All == 0:
 			return 1, noCasesError(question, log)
 		case answer.Before.All == 0 && question.Traffic:

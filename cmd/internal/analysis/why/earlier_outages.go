@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -219,6 +220,18 @@ func (s *sample) cycleOf(o *outage) int {
 	return 0
 }
 
+// mayBeOnlyWeekend reports whether an outage looks like a usual day off, and the sample has no other week to compare it with.
+func (s *sample) mayBeOnlyWeekend(o *outage) bool {
+	at := time.Unix(0, o.from+(o.to-o.from)/2).In(s.zone)
+	hasWeekBefore := at.AddDate(0, 0, -week).After(s.timeOf(0))
+	hasWeekAfter := at.AddDate(0, 0, week).Before(s.timeOf(len(s.cases) - 1))
+	if hasWeekBefore || hasWeekAfter || !s.weekend.IsUsuallyBad(at) {
+		return false
+	}
+	_, all := s.count(0, len(s.cases), o.matches)
+	return !s.alwaysOpen || o.failures.odds() < calendar.MaxFactor(true)*all.minus(o.failures).odds()
+}
+
 func (s *sample) withoutOutages(list []outage) *sample {
 	if len(list) == 0 {
 		return s
@@ -241,7 +254,12 @@ func (s *sample) withOrdinaryPast(from time.Time) (*sample, []Outage) {
 		return s, nil
 	}
 	later := timetext.TimeRange{From: s.timeOf(at), To: s.timeOf(len(s.cases) - 1)}
-	outages := slices.DeleteFunc(s.upTo(at).findOutages(), func(o outage) bool {
+	past := s.upTo(at)
+	isOnDaysOff := calendar.SameKind(s.weekend.Share(later), 1)
+	outages := slices.DeleteFunc(past.findOutages(), func(o outage) bool {
+		if o.cycle == 0 && isOnDaysOff && past.mayBeOnlyWeekend(&o) {
+			o.cycle = week
+		}
 		return o.cycle != 0 && slices.Max(s.occurrences(later, o.cycle)[s.index(o.from):s.index(o.to+1)]) > 0
 	})
 	var list []Outage

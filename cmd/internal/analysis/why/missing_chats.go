@@ -25,7 +25,7 @@ func (c *Cases) explainTraffic(from, until time.Time) Answer {
 	if !from.IsZero() {
 		best = c.compareTraffic(from, until)
 	}
-	if best.Before.All > 0 {
+	if best.Before.All > 0 || best.UsuallyClosed {
 		return best
 	}
 	// Even if the start is given, only the latest hours of the earlier days may have been read.
@@ -84,6 +84,7 @@ func (c *Cases) compareTraffic(from, until time.Time) Answer {
 	a.Now = missing(0)
 	a.Before = Share{All: int(usual[0])}
 	a.Overall = a.Now.Plus(a.Before)
+	a.UsuallyClosed = usual[0] == 0
 	cause := Cause{Share: a.Now, Before: a.Before}
 	for id := 1; id < len(c.Values); id++ {
 		group := missing(id)
@@ -101,12 +102,21 @@ func (c *Cases) compareTraffic(from, until time.Time) Answer {
 // trafficBaseline returns the same hours of earlier days. Days off are compared with days off, once their weekday has been seen.
 func (c *Cases) trafficBaseline(s *sample, span timetext.TimeRange) (periods []timetext.TimeRange) {
 	hasSameWeekday := false
+	var closed []timetext.TimeRange // the same weekdays without any chats
 	for _, n := range lookback.BaselineDays(span) {
 		same := lookback.DaysEarlier(span, n)
-		if c.covers(same) && len(s.during(same)) > 0 { // a day without any chats may be a gap in the data
+		switch {
+		case !c.covers(same):
+		case len(s.during(same)) > 0:
 			periods = append(periods, same)
 			hasSameWeekday = hasSameWeekday || n%week == 0
+		case n%week == 0:
+			closed = append(closed, same)
 		}
+	}
+	// A day without any chats may be a gap in the data, unless it recurs each week with chats in between.
+	if !hasSameWeekday && len(closed) > 1 && len(s.during(timetext.TimeRange{From: closed[1].To, To: closed[0].From})) > 0 {
+		return closed
 	}
 	if len(periods) > 1 && periods[0].To.Equal(span.From) { // the loss may have begun in the adjacent period
 		periods = periods[1:]

@@ -37,6 +37,26 @@ func TestEarlierOutagesDoNotHideMissingChats(t *testing.T) {
 	}
 }
 
+func TestDayWithoutChatsIsUsualOnlyIfItRecursEachWeek(t *testing.T) {
+	monday := time.Date(2026, 11, 2, 0, 0, 0, 0, time.UTC)
+	open := []int{600, 600, 600, 600, 600, 600, 600}
+	closed := []int{600, 600, 600, 600, 600, 600, 0}
+	for name, c := range map[string]struct {
+		first, second []int
+		want          Share
+	}{
+		"closed on both Sundays": {closed, closed, Share{}},
+		"closed on one Sunday":   {open, closed, Share{600, 600}},
+		"a gap of over one week": {closed, make([]int, 7), Share{600, 600}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := dailyChats(monday, slices.Concat(c.first, c.second, closed)...).Explain(monday.AddDate(0, 0, 20), monday.AddDate(0, 0, 21))
+			assert.Equal(t, c.want, a.Now)
+			assert.Equal(t, c.want == Share{}, a.UsuallyClosed)
+		})
+	}
+}
+
 func TestLossThatBeganYesterdayIsNotUsual(t *testing.T) {
 	monday := time.Date(2026, 11, 2, 0, 0, 0, 0, time.UTC)
 	a := dailyChats(monday, 600, 300, 300).Explain(monday.AddDate(0, 0, 2), monday.AddDate(0, 0, 3))

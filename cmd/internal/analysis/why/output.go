@@ -96,6 +96,10 @@ func (r *result) writeRates(out io.Writer) {
 	switch {
 	case r.Since.IsZero():
 		fmt.Fprintf(out, "Overall, %s.\n", rate(r.Overall))
+	case r.UsuallyClosed:
+		fmt.Fprintf(out, "Since %s, no chats were expected, because the same hours of earlier weeks had none.\n", r.clock(r.Since))
+	case r.Now.All == 0:
+		fmt.Fprintf(out, "Since %s, there have been no %s.\n", r.clock(r.Since), printable(r.question.Cases))
 	case r.Ended.IsZero():
 		fmt.Fprintf(out, "Since %s, %s%s\n", r.clock(r.Since), rate(r.Now), comparedWith(r.Before))
 	default:
@@ -126,10 +130,10 @@ func (r *result) writeOutages(out io.Writer) {
 	last := periods[len(periods)-1]
 	when := r.period(last.From, last.To)
 	if len(periods) == 1 {
-		fmt.Fprintf(out, "The comparison leaves out the period from %s, which had a much higher rate than usual.\n", when)
+		fmt.Fprintf(out, "The comparison leaves out the period from %s, which had a much higher rate than other times.\n", when)
 		return
 	}
-	fmt.Fprintf(out, "The comparison leaves out %d earlier periods with a much higher rate than usual. The last was from %s.\n",
+	fmt.Fprintf(out, "The comparison leaves out %d earlier periods with a much higher rate than other times. The last was from %s.\n",
 		len(periods), when)
 }
 

@@ -72,7 +72,8 @@ func describeBreakdowns(question *Question, breakdowns []Breakdown) (lines []str
 
 // describeEndings returns a paragraph that says how the abandoned chats ended.
 func describeEndings(a *Answer) []string {
-	if !slices.ContainsFunc(a.Endings, func(e EndingCount) bool { return e.Now.Bad+e.Before.Bad > 0 }) {
+	hasNoChats := !a.Since.IsZero() && a.Now.All == 0
+	if hasNoChats || !slices.ContainsFunc(a.Endings, func(e EndingCount) bool { return e.Now.Bad+e.Before.Bad > 0 }) {
 		return nil
 	}
 	lines := []string{"", "How the abandoned chats ended:"}

@@ -134,7 +134,7 @@ func TestWhySaysWhenAnIncidentEnded(t *testing.T) {
 	require.Equal(t, []string{
 		"From 2025-12-05 04:10 UTC to 2025-12-05 13:50 UTC, 51% of 59 bot messages were fallbacks, compared with 0% before.",
 		"The problem has ended. Afterward, 0% of 240 bot messages were fallbacks.",
-		"The comparison leaves out the period from 2025-12-01 16:40 UTC to 2025-12-02 09:10 UTC, which had a much higher rate than usual.",
+		"The comparison leaves out the period from 2025-12-01 16:40 UTC to 2025-12-02 09:10 UTC, which had a much higher rate than other times.",
 	}, strings.Split(script.Output(t, Command, "Fallback rate"), "\n")[:3])
 	doc := jsonOutput(t, &script, "Fallback rate")
 	require.JSONEq(t, `"2025-12-05T13:50:01Z"`, string(doc["ended"]))
