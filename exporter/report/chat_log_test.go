@@ -33,6 +33,7 @@ func TestReportSuggestsTheOperatorColumnForALogWithRoles(t *testing.T) {
 	}
 	require.Contains(t, text("role"), "no messages from human agents were recognized. "+advice)
 	require.Contains(t, text("role"), "--column fallback=NAME. "+advice)
+	require.Contains(t, text("role"), "If the role column has the names, use --role VALUE=operator instead.")
 	require.NotContains(t, text("role", "operator"), advice)
 	require.NotContains(t, text("question", "answer"), advice)
 }

@@ -59,3 +59,14 @@ func TestColumnsThatAlternateOrAreSparseWereNotRenamed(t *testing.T) {
 		require.Empty(t, readText(t, chatTable("question,answer,topic,x", rows)).Summary.Warnings, name)
 	}
 }
+
+func TestColumnsOfALogSortedByRoleWereNotRenamed(t *testing.T) {
+	var table strings.Builder
+	table.WriteString("chat,time,role,text,topic,x\n")
+	for second, cells := range []string{"user,a,returns,", "bot,b,,y"} {
+		for chat := range 10 {
+			fmt.Fprintf(&table, "c%d,%d,%s\n", chat, 1740823200+60*chat+second, cells)
+		}
+	}
+	require.Empty(t, readText(t, table.String()).Summary.Warnings)
+}

@@ -70,7 +70,7 @@ func (s *scanner) scan(row rows.Row) error {
 		s.scanPair(row, &e)
 	}
 	s.scanKinds(row, &e)
-	s.trackValues(row)
+	s.trackValues(row, likelyRole)
 	s.scanTimes(row, &e, likelyRole)
 	s.scanNames(row, &e, likelyRole)
 	s.scanDetails(row, &e)
