@@ -141,6 +141,7 @@ func TestSecondWeekendIsNoIncident(t *testing.T) {
 		"Sunday off":                         {6, dayOff, dayOff, saysNothing, inDoubt},
 		"an outage on the day off":           {2, dayOff, day{180, 0.6}, saysWorse, worse},
 		"a total failure on both days off":   {2, day{180, 1}, day{180, 1}, saysWorse, worse},
+		"a day off that is a little better":  {2, day{180, 0.42}, day{180, 0.25}, saysNothing, inDoubt},
 		"a milder outage than last week's":   {2, day{180, 0.9}, dayOff, saysWorse, worse},
 		"an outage on two busy Sundays":      {6, day{600, 0.3}, day{600, 0.3}, saysWorse, worse},
 		"an outage on two busy Wednesdays":   {2, day{600, 0.3}, day{600, 0.3}, saysWorse, worse},
@@ -160,6 +161,25 @@ func TestSecondWeekendIsNoIncident(t *testing.T) {
 			assert.Equal(t, c.verdictStatus, code, out)
 		})
 	}
+}
+
+func TestOneBadFridayAndSaturdayApproveNoRelease(t *testing.T) {
+	testutil.Slow(t)
+	file := simulateDays(t, 6, 9, func(day int) (int, float64) { return 1500, cmp.Or(map[int]float64{0: 0.35, 1: 0.35, 7: 0.35}[day], 0.08) })
+	code, out, _ := runCommand(t, "", "verdict", file, "--from=2026-11-13", "--to=2026-11-13")
+	assert.Equal(t, 4, code)
+	assert.Contains(t, out, "or the earlier days off had an outage and the release is worse.")
+}
+
+func TestDayOffCanBeTheLastDayOfAFile(t *testing.T) {
+	testutil.Slow(t)
+	file := simulateDays(t, 2, 10, func(day int) (int, float64) {
+		if day%7 == 2 {
+			return 40, 0.4 // The last chat starts at 23:24.
+		}
+		return 600, 0.08
+	})
+	assert.Equal(t, saysNothing, reportSays(t, file, "", []string{"--from=2026-11-11", "--to=2026-11-11"}))
 }
 
 func TestWhyKnowsABusyWeekendAfterOneWeek(t *testing.T) {

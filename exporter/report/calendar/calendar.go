@@ -49,6 +49,11 @@ func (w Weekend) Contains(t time.Time) bool {
 // IsQuiet reports whether t falls on a day off that has little traffic.
 func (w Weekend) IsQuiet(t time.Time) bool { return (w.days & w.quiet).has(t.Weekday()) }
 
+// IsOnlyBad reports whether t falls on a day that only its failures mark as a day off.
+func (w Weekend) IsOnlyBad(t time.Time) bool {
+	return (w.days &^ w.quiet &^ saturdayAndSunday).has(t.Weekday())
+}
+
 // IsUsuallyBad reports whether t falls on a day off that always has many failures. With ordinary traffic, that must hold for all
 // days off, because a single bad day is more likely an outage.
 func (w Weekend) IsUsuallyBad(t time.Time) bool {

@@ -94,6 +94,12 @@ func TestDaysOffCanBeQuietOrBad(t *testing.T) {
 	}
 }
 
+func TestOnlyFailuresMarkABusyFriday(t *testing.T) {
+	for fromMonday, want := range map[string]string{"WWWWBBW": "Fri", "WWWWQQW": "", "WWWWWBB": ""} {
+		assert.Equal(t, want, namesOf(weekendOf(fromMonday).IsOnlyBad), fromMonday)
+	}
+}
+
 func TestShareIsThePartOfARangeOnDaysOff(t *testing.T) {
 	wednesdayToSaturday := timetext.TimeRange{From: monday.AddDate(0, 0, 2), To: monday.AddDate(0, 0, 6)}
 	assert.Equal(t, 0.25, Weekend{}.Share(wednesdayToSaturday))

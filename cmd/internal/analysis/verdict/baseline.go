@@ -84,7 +84,7 @@ func (b baseline) preferDaysLike(now *period) baseline {
 	if now.weekend < 1 {
 		return like
 	}
-	if sameWeekday := like.prefer(func(m *measurement) bool { return m.days%7 == 0 }); len(sameWeekday.days) > 1 {
+	if sameWeekday := like.prefer(func(m *measurement) bool { return isSameWeekday(m.period) }); len(sameWeekday.days) > 1 {
 		return sameWeekday
 	}
 	return like

@@ -136,9 +136,8 @@ func (c *comparer) compareKPI(k *kpi, alpha float64) test {
 		return t
 	}
 	t = c.reviewOutages(k, t, alpha)
-	c.reviewDayOff(k, &t, func(day *period) (test, bool) {
-		return c.within(&periods{new: c.new, baseline: []*period{day}}).testKPI(k, nil, 0, alpha)
-	})
+	t = c.reviewAgainstWorkingDays(k, t, alpha)
+	c.reviewPossibleDayOff(k, &t, func(day *period) (test, bool) { return c.testAgainst([]*period{day}, k, alpha) })
 	if t.Assessment == Worse && c.differs != nil && !c.isWorseForSameTraffic(k, alpha) {
 		t.Assessment = Changed
 		t.confounded = true

@@ -2,10 +2,11 @@ package verdict
 
 import (
 	"fmt"
+	"math"
 	"slices"
+	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
-	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
@@ -44,25 +45,40 @@ func (p *period) calendarDay(hours timetext.TimeRange) calendar.Day {
 	return calendar.Day{Weekday: hours.From.Weekday(), Traffic: all, FailureRate: abandoned / max(1, all)}
 }
 
+func (p *period) middle() time.Time { return p.From.Add(p.Length() / 2) }
+
+// baselineWhere returns the periods of the baseline that match.
+func (p *periods) baselineWhere(matches func(*period) bool) []*period {
+	return slices.DeleteFunc(slices.Clone(p.baseline), func(b *period) bool { return !matches(b) })
+}
+
+func isSameWeekday(p *period) bool { return p.days%7 == 0 }
+
+func isOnWorkingDays(p *period) bool { return calendar.SameKind(p.weekend, 0) }
+
+// testAgainst tests a KPI against some periods of the baseline, without an adjustment for the mix.
+func (c *comparer) testAgainst(earlier []*period, k *kpi, alpha float64) (test, bool) {
+	return c.within(&periods{new: c.new, baseline: earlier}).testKPI(k, nil, 0, alpha)
+}
+
 // possibleDayOff returns the period one week before the new period if the baseline has that weekday only once, and both periods
 // are as quiet as days off. Otherwise it returns nil.
 func (p *periods) possibleDayOff() *period {
-	sameWeekday := slices.DeleteFunc(slices.Clone(p.baseline), func(b *period) bool { return b.days%7 != 0 })
+	sameWeekday := p.baselineWhere(isSameWeekday)
 	if p.canary || len(sameWeekday) != 1 {
 		return nil
 	}
 	daysOff := calendar.FindWeekend(calendarDays(p.all()))
-	middle := p.new.From.Add(p.new.Length() / 2)
-	if !daysOff.IsQuiet(middle) || !calendar.SameKind(daysOff.Share(p.new.TimeRange), 1) {
+	if !daysOff.IsQuiet(p.new.middle()) || !calendar.SameKind(daysOff.Share(p.new.TimeRange), 1) {
 		return nil
 	}
 	return sameWeekday[0]
 }
 
-// reviewDayOff turns a worse KPI into a doubt if it was similar on the possible day off, because one earlier week cannot tell
-// a day off from a repeated failure. The function retest compares the new period with a single earlier period.
-func (c *comparer) reviewDayOff(k *kpi, t *test, retest func(*period) (test, bool)) {
-	if t.Assessment != Worse || k.isBeyondDayOff(t) {
+// reviewPossibleDayOff turns a worse KPI into a doubt if it was about as bad on the possible day off, because one earlier week cannot
+// tell a day off from a repeated failure. The function retest compares the new period with a single earlier period.
+func (c *comparer) reviewPossibleDayOff(k *kpi, t *test, retest func(*period) (test, bool)) {
+	if t.Assessment != Worse || k.isBeyondDayOff(t.Old, t.New) {
 		return
 	}
 	day := c.possibleDayOff()
@@ -70,8 +86,7 @@ func (c *comparer) reviewDayOff(k *kpi, t *test, retest func(*period) (test, boo
 		return
 	}
 	again, ok := retest(day)
-	differs := again.Assessment == Worse || again.Assessment == Better || again.suspect || again.undecided
-	if !ok || differs {
+	if !ok || again.Assessment == Worse || again.suspect || k.isBeyondDayOff(t.Old, again.Old) {
 		return
 	}
 	t.Assessment = Changed
@@ -80,11 +95,40 @@ func (c *comparer) reviewDayOff(k *kpi, t *test, retest func(*period) (test, boo
 		k.Name, k.format(t.Old), k.format(t.New), k.format(again.Old))
 }
 
-// isBeyondDayOff reports whether a change is too large for a day off. The number of chats has no limit, because a bot can be closed.
-func (k *kpi) isBeyondDayOff(t *test) bool {
-	factor := t.New / t.Old
-	if k.Unit == collectors.UnitRatio {
-		factor *= (1 - t.Old) / (1 - t.New) // the ratio of the odds
+// reviewAgainstWorkingDays limits what earlier days off excuse, because they may have had an outage. It returns the test that counts.
+func (c *comparer) reviewAgainstWorkingDays(k *kpi, t test, alpha float64) test {
+	if c.canary || !k.isMain || t.Assessment == Worse || !calendar.SameKind(c.new.weekend, 1) {
+		return t
 	}
-	return k.Name != volumeName && max(factor, 1/factor) >= calendar.MaxFactor(true)
+	plain, ok := c.testAgainst(c.baselineWhere(isOnWorkingDays), k, alpha)
+	if !ok || plain.Assessment != Worse {
+		return t
+	}
+	isFailure := k.isBeyondDayOff(plain.Old, plain.New) && math.Abs(plain.Difference) > collapseFactor*k.scale.severe(plain.Old)
+	recursEachWeek := len(c.baselineWhere(isSameWeekday)) > 1
+	isOnlyGuessed := !recursEachWeek && c.new.daysOff.IsOnlyBad(c.new.middle())
+	switch {
+	case isFailure && !recursEachWeek:
+		return plain
+	case t.readings == "" && (isFailure || isOnlyGuessed):
+		plain.Assessment = Changed
+		plain.readings = fmt.Sprintf("%s is %s, compared with %s on working days. Either that is usual on this day of the week, "+
+			"or the earlier days off had an outage and the release is worse.", k.Name, k.format(plain.New), k.format(plain.Old))
+		return plain
+	default:
+		return t
+	}
+}
+
+// isBeyondDayOff reports whether a value is too far from the usual value for a day off. The number of chats has no limit, because
+// a bot can be closed.
+func (k *kpi) isBeyondDayOff(usual, value float64) bool {
+	factor := value / usual
+	switch s := k.scale.(type) {
+	case frequency:
+		return false
+	case proportion:
+		factor = s.odds(value) / s.odds(usual)
+	}
+	return max(factor, 1/factor) >= calendar.MaxFactor(true)
 }

@@ -67,6 +67,8 @@ type kpi struct {
 	// optional is set if a bot may be unable to report the numerator, so that 0 on both sides means
 	// that the KPI is not measured.
 	optional bool
+	// isMain is set for the KPIs that mainKPIs returns.
+	isMain bool
 	// guard is set for checks that are shown only if they are significantly worse.
 	guard bool
 	// detectsStop is set for the guards that fail only if a kind of data has all but stopped.
@@ -155,7 +157,7 @@ func (c *Collector) missedHandovers() kpi { return c.rate(missedHandovers, 0.25)
 
 // mainKPIs returns the KPIs that are compared for each group too, starting with containment.
 func (c *Collector) mainKPIs(t Tolerances) []kpi {
-	return []kpi{
+	list := []kpi{
 		c.rate(containment, 0).asFailure(),
 		c.rate(handoverRate, 0).asOptional(),
 		c.rate(csatScore, 0),
@@ -165,6 +167,10 @@ func (c *Collector) mainKPIs(t Tolerances) []kpi {
 		c.rate(toolErrors, 0.01).asFailure(),
 		c.mean(responseTime, t.Latency, minLatencyChange),
 	}
+	for i := range list {
+		list[i].isMain = true
+	}
+	return list
 }
 
 // kpis returns the KPIs to compare for the group, starting with containment.

@@ -28,6 +28,7 @@ type proportion struct{ low, high float64 }
 
 func (s proportion) share(value float64) float64 { return (s.clamp(value) - s.low) / (s.high - s.low) }
 func (s proportion) clamp(value float64) float64 { return min(max(value, s.low), s.high) }
+func (s proportion) odds(value float64) float64  { return s.share(value) / (1 - s.share(value)) }
 func (s proportion) severe(float64) float64      { return 0.15 * (s.high - s.low) }
 func (proportion) variance(n float64) float64    { return 1 / (4*n + 2) }
 

@@ -74,7 +74,7 @@ func (c *comparer) compareVolume(alpha float64) {
 	if t.Assessment != Worse && !t.suspect && !t.undecided {
 		c.reviewTrafficGaps(active, &now, &t, alpha)
 	}
-	c.reviewDayOff(k, &t, func(day *period) (test, bool) {
+	c.reviewPossibleDayOff(k, &t, func(day *period) (test, bool) {
 		return c.test(baseline{k, []measurement{count(day, start)}}, &now, 0, alpha), true
 	})
 	if t.readings != "" {
