@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
@@ -27,7 +28,10 @@ func (t *timeline) findWeekend(s, chats *kpiSeries) {
 	for _, i := range t.days {
 		add(t.spans[i], chats.spans[i], s.spans[i])
 	}
-	if period := t.spanOf(stepRange{0, t.steps}); t.step == hour && isWholeDays(period) {
+	period := t.spanOf(stepRange{0, t.steps})
+	// The last day of a file ends with its last event.
+	isAlmostWholeDay := isMidnight(period.From) && period.To.Day() == period.From.Day() && period.Length() >= 22*time.Hour
+	if t.step == hour && (isWholeDays(period) || isAlmostWholeDay) {
 		add(period, chats.now, s.now)
 	}
 	s.weekend = calendar.FindWeekend(days)
