@@ -267,7 +267,19 @@ func testUpgrade(t *testing.T, program, released string) (repeat bool) {
 				return fmt.Sprintf("[%.0fs] offset %.0fs", length.Seconds(), view.Compare.Seconds())
 			}
 			expr = strings.ReplaceAll(view.Fill(expr), previous(view.Range), previous(others.Range))
-			asked += assertBetweenReleases(t, job+", "+what+": "+expr, was.results(t, known, last), is.results(t, known, last), upgraded.results(t, expr, at))
+			what = job + ", " + what + ": " + expr
+			current := is.results(t, known, last)
+			got := upgraded.results(t, expr, at)
+			// The line of a default threshold and the alert about missing gauges appear only without baselines. They must
+			// disappear once the baselines have been backfilled.
+			for _, added := range []string{collectors.BaselineObservations.Name, collectors.BaselineDeviation.Name} {
+				_, exception, _ := strings.Cut(expr, "unless")
+				if strings.Contains(exception, added) && len(current) == 0 && len(was.results(t, added, now)) == 0 {
+					assert.Empty(t, got, what)
+					return
+				}
+			}
+			asked += assertBetweenReleases(t, what, was.results(t, known, last), current, got)
 		}
 		boards, err := dashboards.All(cfg)
 		require.NoError(t, err)
