@@ -54,7 +54,7 @@ func (w Weekend) IsOnlyBad(t time.Time) bool {
 	return (w.days &^ w.quiet &^ saturdayAndSunday).has(t.Weekday())
 }
 
-// IsUsuallyBad reports whether t falls on a day off that always has many failures. With ordinary traffic, that must hold for all
+// IsUsuallyBad reports whether t falls on a day off that always has many failures. With ordinary traffic, that must apply to all
 // days off, because a single bad day is more likely an outage.
 func (w Weekend) IsUsuallyBad(t time.Time) bool {
 	allAreBad := w.days&^w.bad == 0
