@@ -165,7 +165,9 @@ func TestSecondWeekendIsNoIncident(t *testing.T) {
 
 func TestOneBadFridayAndSaturdayApproveNoRelease(t *testing.T) {
 	testutil.Slow(t)
-	file := simulateDays(t, 6, 9, func(day int) (int, float64) { return 1500, cmp.Or(map[int]float64{0: 0.35, 1: 0.35, 7: 0.35}[day], 0.08) })
+	file := simulateDays(t, 6, 9, func(day int) (int, float64) {
+		return 1500, cmp.Or(map[int]float64{0: 0.35, 1: 0.35, 7: 0.35}[day], 0.08)
+	})
 	code, out, _ := runCommand(t, "", "verdict", file, "--from=2026-11-13", "--to=2026-11-13")
 	assert.Equal(t, 4, code)
 	assert.Contains(t, out, "or the earlier days off had an outage and the release is worse.")
