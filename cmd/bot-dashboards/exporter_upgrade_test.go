@@ -232,10 +232,12 @@ func testUpgrade(t *testing.T, program, released string) (repeat bool) {
 	// Make the queried range start at the same time in all three Prometheus servers. The upgraded
 	// server is queried later than the two reference servers because it has live scrapes, so its
 	// range must be longer.
-	theDay := dashboards.View{Range: length + end.Sub(now), Step: minQueryStep, Compare: length + end.Sub(now)}
-	known := dashboards.View{Range: length, Step: minQueryStep, Compare: length}
+	const smoothing = 3*time.Hour + time.Second
+	later := end.Sub(now)
+	theDay := dashboards.View{Range: length + later, Step: minQueryStep, Compare: length + later, Smoothing: smoothing + later}
+	known := dashboards.View{Range: length, Step: minQueryStep, Compare: length, Smoothing: smoothing}
 	knownHour := dashboards.View{Range: time.Hour + time.Second}
-	theHour := dashboards.View{Range: knownHour.Range + end.Sub(now)}
+	theHour := dashboards.View{Range: knownHour.Range + later}
 	for _, job := range jobs {
 		cfg := dashboards.Defaults()
 		cfg.Selector = `job="` + job + `"`
@@ -299,7 +301,7 @@ func testUpgrade(t *testing.T, program, released string) (repeat bool) {
 					}
 					what := "the day of the upgrade, " + *panel.Title
 					switch {
-					case known.Fill(q.Expr) != theDay.Fill(q.Expr): // the query depends on the selected range
+					case known.Fill(q.Expr) != theDay.Fill(q.Expr): // the query depends on the selected range or the smoothing
 						ask(what, q.Expr, end, theDay, known, now)
 					case strings.Contains(q.Expr, "[1h])"): // the last hour must start at a sample too
 						ask(what, strings.ReplaceAll(q.Expr, "[1h])", "[$__range])"), end, theHour, knownHour, now)
