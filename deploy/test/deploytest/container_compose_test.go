@@ -31,6 +31,7 @@ func TestContainerCompose(t *testing.T) {
 	}
 	network := filepath.Join(t.TempDir(), "network.yaml") // podman-compose 1.0 does not support network_mode: none
 	require.NoError(t, os.WriteFile(network, []byte("services: {nats-volume: {network_mode: ''}}\n"), 0o600))
+	createComposeNetwork(t, "deploytest")
 	run := func(args ...string) {
 		proctest.Run(t, exec.Command("podman-compose", slices.Concat(
 			[]string{"--project-name=deploytest", "--file=" + absolute(t, "compose.yaml"), "--file=" + network}, args)...))

@@ -21,6 +21,9 @@ import (
 // services.
 const exporterImage = "bot-exporter:local"
 
+// pauseImage is an image whose containers only wait to be stopped.
+const pauseImage = "localhost/pause:1"
+
 // nobody is the user and group that the image runs as.
 const nobody = "65532:65532"
 
@@ -65,6 +68,24 @@ func volume(t *testing.T) (name string) {
 	name = podman(t, "volume", "create")
 	t.Cleanup(func() { podman(t, "volume", "rm", "--force", name) })
 	return name
+}
+
+// createComposeNetwork creates the network of compose.yaml for a project, and fixes the MAC address
+// of its bridge. Netavark 1.4 lets Linux choose that address again whenever a container starts or
+// stops. The other containers then cannot reach the DNS server until their ARP entries expire. See
+// https://github.com/containers/netavark/pull/833.
+func createComposeNetwork(t *testing.T, project string) {
+	t.Helper()
+	network := project + "_bots"
+	remove := func() { podman(t, "network", "rm", "--force", "--time=0", network) }
+	remove() // an interrupted run leaves the network behind
+	podman(t, "network", "create", network)
+	t.Cleanup(remove)
+
+	// The bridge exists only while a container uses the network.
+	podman(t, "run", "--detach", "--network="+network, pauseImage)
+	bridge := podman(t, "network", "inspect", "--format={{.NetworkInterface}}", network)
+	succeeds(t, ".", "busybox", "ip", "link", "set", "dev", bridge, "address", "02:00:00:00:00:01")
 }
 
 // servedContainer is an exporter that runs in a container.

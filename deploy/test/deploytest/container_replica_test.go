@@ -22,6 +22,7 @@ func TestContainerReplica(t *testing.T) {
 	succeeds(t, root, "cp", "-r", "cmd", "collectors", "dashboards", "deploy", "exporter", "go.mod", "go.sum", clone)
 	require.NoError(t, os.WriteFile(filepath.Join(clone, "network.yaml"), []byte("services: {nats-volume: {network_mode: ''}}\n"), 0o600)) // same podman-compose workaround as in TestContainerCompose
 	const project = "deploytest-replica"
+	createComposeNetwork(t, project)
 	paste := func(block string) string {
 		t.Helper()
 		cmd := exec.Command("bash", "-e") // podman-compose logs to standard output
