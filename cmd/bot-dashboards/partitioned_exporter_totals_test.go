@@ -90,8 +90,8 @@ func TestPartitionsAddUp(t *testing.T) {
 	for i := range events {
 		_, e := sim.Next()
 		subject, data := simulate.Subject(e.Bot, e.Channel)+"."+event.SubjectToken(sim.PartitionKey()), e.AppendJSON(nil, "")
-		require.NoError(t, to.Publish(subject, strconv.Itoa(i), data))
-		require.NoError(t, to.Publish("whole."+subject, strconv.Itoa(i), data))
+		require.NoError(t, to.Publish(t.Context(), subject, strconv.Itoa(i), data))
+		require.NoError(t, to.Publish(t.Context(), "whole."+subject, strconv.Itoa(i), data))
 		if i%500 == 0 { // flush often, so that the whole and partitioned streams store events at about the same time
 			require.NoError(t, to.Flush(t.Context()))
 		}

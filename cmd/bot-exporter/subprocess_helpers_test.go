@@ -126,7 +126,7 @@ func (p *producer) publish(n int) {
 		_, e := p.sim.Next()
 		p.n++
 		id := strconv.Itoa(p.n) // A unique ID keeps JetStream from dropping the simulated duplicates.
-		require.NoError(p.t, p.publisher.Publish(simulate.Subject(e.Bot, e.Channel), id, e.AppendJSON(nil, "")))
+		require.NoError(p.t, p.publisher.Publish(p.t.Context(), simulate.Subject(e.Bot, e.Channel), id, e.AppendJSON(nil, "")))
 	}
 	ctx, cancel := context.WithTimeout(p.t.Context(), proctest.Timeout)
 	defer cancel()

@@ -14,15 +14,16 @@ import (
 type Publisher struct {
 	Stream string // the stream that must store the messages; empty allows any stream
 
-	js     jetstream.JetStream
-	failed chan error
+	js          jetstream.JetStream
+	failed      chan error
+	connectWait time.Duration
 }
 
 const maxUnacknowledged = 4096
 
 // NewPublisher returns a Publisher that uses nc. The caller remains responsible for closing nc.
 func NewPublisher(nc *nats.Conn) (*Publisher, error) {
-	p := &Publisher{failed: make(chan error, 1)}
+	p := &Publisher{failed: make(chan error, 1), connectWait: requestTimeout}
 	js, err := jetstream.New(nc,
 		jetstream.WithDefaultTimeout(requestTimeout),
 		jetstream.WithPublishAsyncMaxPending(maxUnacknowledged),
@@ -39,18 +40,26 @@ func NewPublisher(nc *nats.Conn) (*Publisher, error) {
 // Publish sends a message without waiting for the acknowledgement, so the returned error may belong
 // to an earlier message. The server uses the id argument to drop duplicates within its duplicate
 // window. Callers derive it from the event's CloudEvents source and id attributes.
-func (p *Publisher) Publish(subject, id string, data []byte) error {
+//
+// If the client is still connecting or reconnecting, Publish waits for up to 5 s.
+func (p *Publisher) Publish(ctx context.Context, subject, id string, data []byte) error {
 	select {
 	case err := <-p.failed:
 		return p.explain(err)
 	default:
+	}
+	nc := p.js.Conn()
+	if !nc.IsConnected() {
+		if err := waitConnected(ctx, nc, p.connectWait, nil); err != nil {
+			return err
+		}
 	}
 	opts := []jetstream.PublishOpt{jetstream.WithMsgID(id), jetstream.WithStallWait(time.Minute)}
 	if p.Stream != "" {
 		opts = append(opts, jetstream.WithExpectStream(p.Stream))
 	}
 	_, err := p.js.PublishAsync(subject, data, opts...)
-	switch nc := p.js.Conn(); {
+	switch {
 	case err == nil:
 		return nil
 	case !nc.IsConnected(): // the client's own error would misleadingly blame unsupported headers or a full buffer

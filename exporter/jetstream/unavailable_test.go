@@ -59,7 +59,8 @@ func TestOperationsReportAnUnreachableServer(t *testing.T) {
 	require.EqualError(t, s.explain(nats.ErrReconnectBufExceeded), want)
 	publisher, err := NewPublisher(nc)
 	require.NoError(t, err)
-	require.ErrorIs(t, publisher.Publish(subject, "id", nil), ErrNotConnected)
+	publisher.connectWait = time.Millisecond
+	require.ErrorIs(t, publisher.Publish(t.Context(), subject, "id", nil), ErrNotConnected)
 	log := captureLog(s)
 	s.tickOrWarn(t.Context(), fakeStored)
 	require.Empty(t, log.String(), "ticks are skipped silently")

@@ -34,7 +34,7 @@ func BenchmarkReceive(b *testing.B) {
 		require.NoError(b, err)
 		for i := range b.N {
 			e := benchEvent(b, i)
-			require.NoError(b, p.Publish(e.Subject("x"), e.MessageID(), e.AppendJSON(nil, "")))
+			require.NoError(b, p.Publish(b.Context(), e.Subject("x"), e.MessageID(), e.AppendJSON(nil, "")))
 		}
 		require.NoError(b, p.Flush(b.Context()))
 		b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "events/s")

@@ -40,7 +40,7 @@ func PublishSimulated(ctx context.Context, sim *simulate.Simulator, pace simulat
 	events := 0
 	begin := time.Now()
 	err = sim.Publish(ctx, pace, func(m simulate.Message) error {
-		if err := publisher.Publish(m.Subject, m.Event.MessageID(), m.Data); err != nil {
+		if err := publisher.Publish(ctx, m.Subject, m.Event.MessageID(), m.Data); err != nil {
 			return err
 		}
 		events++

@@ -92,7 +92,7 @@ func (b *broker) publish(n int) error {
 	for i := 0; i < n && err == nil; i++ {
 		_, e := b.sim.Next()
 		b.sent++
-		err = to.Publish(simulate.Subject(e.Bot, e.Channel), strconv.Itoa(b.sent), e.AppendJSON(nil, ""))
+		err = to.Publish(b.t.Context(), simulate.Subject(e.Bot, e.Channel), strconv.Itoa(b.sent), e.AppendJSON(nil, ""))
 	}
 	if err != nil {
 		return err
