@@ -70,10 +70,10 @@ func volume(t *testing.T) (name string) {
 	return name
 }
 
-// createComposeNetwork creates the network of compose.yaml for a project, and fixes the MAC address
-// of its bridge. Netavark 1.4 lets Linux choose that address again whenever a container starts or
-// stops. The other containers then cannot reach the DNS server until their ARP entries expire. See
-// https://github.com/containers/netavark/pull/833.
+// createComposeNetwork creates the network of compose.yaml for a project, and gives its bridge a
+// constant MAC address. With Netavark 1.4, the address can otherwise change when a container starts
+// or stops. The other containers then cannot reach the DNS server until their ARP entries expire.
+// See https://github.com/containers/netavark/pull/833.
 func createComposeNetwork(t *testing.T, project string) {
 	t.Helper()
 	network := project + "_bots"
