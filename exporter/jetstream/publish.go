@@ -49,7 +49,7 @@ func (p *Publisher) Publish(ctx context.Context, subject, id string, data []byte
 	default:
 	}
 	nc := p.js.Conn()
-	if !nc.IsConnected() {
+	if !nc.IsConnected() && !nc.IsClosed() {
 		if err := waitConnected(ctx, nc, p.connectWait, nil); err != nil {
 			return err
 		}

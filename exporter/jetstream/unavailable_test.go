@@ -74,6 +74,7 @@ func TestOperationsReportAnUnreachableServer(t *testing.T) {
 	require.ErrorIs(t, err, context.Canceled)
 
 	nc.Close()
+	require.ErrorContains(t, publisher.Publish(t.Context(), subject, "id", nil), "not connected to NATS at "+address)
 	require.Equal(t, nats.ErrConnectionClosed, errorOf(EnsureStream(t.Context(), nc, StreamSettings{Name: streamName})))
 	require.Equal(t, nats.ErrConnectionClosed, errorOf(LookUpRetention(t.Context(), nc, API{}, streamName)))
 	require.Equal(t, nats.ErrConnectionClosed, CheckPermission(t.Context(), nc, nats.NewMsg(subject)))
