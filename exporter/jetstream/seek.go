@@ -1,6 +1,7 @@
 package jetstream
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -25,6 +26,7 @@ func (s *Source) Extent(ctx context.Context) (stream.Extent, error) {
 	state := &verified.State
 	e := stream.Extent{From: state.FirstTime, To: state.LastTime, First: state.FirstSeq, Last: state.LastSeq, Messages: state.Msgs}
 	e.Created = verified.Created
+	e.Now = cmp.Or(verified.TimeStamp, time.Now())
 	if len(verified.consumerFilter) > 0 {
 		info, err := s.probe(ctx, verified, jetstream.ConsumerConfig{FilterSubjects: verified.consumerFilter})
 		if err != nil {

@@ -64,7 +64,8 @@ func TestExtentAndLastOnSelectBySubject(t *testing.T) {
 	require.NoError(t, err)
 	extent, err := s.Extent(t.Context())
 	require.NoError(t, err)
-	require.Equal(t, stream.Extent{Created: info.Created, From: info.State.FirstTime, To: info.State.LastTime, First: 1, Last: 5, Messages: 2}, extent)
+	require.False(t, extent.Now.Before(extent.To), "the present must not precede the last message")
+	require.Equal(t, stream.Extent{Created: info.Created, Now: extent.Now, From: info.State.FirstTime, To: info.State.LastTime, First: 1, Last: 5, Messages: 2}, extent)
 
 	m, err := s.LastOn(t.Context(), "bot.events.a")
 	require.NoError(t, err)

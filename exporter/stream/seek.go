@@ -9,6 +9,7 @@ import (
 type Extent struct {
 	Created     time.Time // when the stream was created
 	From, To    time.Time // when the first and the last message were stored
+	Now         time.Time // by the server's clock, if the server reports it
 	First, Last uint64    // sequence numbers of these messages
 	Messages    uint64    // messages that a reader receives; fewer than the sequence numbers if some are deleted or filtered out
 }

@@ -28,6 +28,16 @@ type ReadOptions struct {
 	count.StreamOptions               // if Progress is nil, the progress is shown on standard error
 	Extent              stream.Extent // the whole stream; required if Ranges is set
 	Scope               Scope         // limits only the warning about rejected events
+	// UntilNow advances the clock to the present after the read, as a tick would. A stream without ticks stands still if its bots are down.
+	UntilNow bool
+}
+
+// end returns the time up to which a read has seen every message.
+func (o *ReadOptions) end(read ReadResult) time.Time {
+	if n := len(o.Ranges); n > 0 && !o.Ranges[n-1].To.IsZero() {
+		return o.Ranges[n-1].To
+	}
+	return cmp.Or(o.Extent.Now, read.Until)
 }
 
 // ReadResult describes the events of one read.
@@ -54,6 +64,9 @@ func (in *Events) Read(ctx context.Context, set *collectors.Set, o ReadOptions) 
 		return read, err
 	}
 	read.Stored = storedRange(set, o, in.Config.KPIs.Session.Location)
+	if o.UntilNow && in.File == nil {
+		count.AdvanceClock(set, o.end(read))
+	}
 	rejected := sumCounter(set, collectors.EventsRejected) - o.Scope.countExcluded(read.rejections)
 	if rejected > 0 {
 		const text = "rejected events are missing from the results"
@@ -103,8 +116,7 @@ func (in *Events) readStream(ctx context.Context, set *collectors.Set, o ReadOpt
 	return read, err
 }
 
-// CloseLastChats closes the chats of a file that have timed out since its last event. A stream needs
-// no such step, because it contains ticks.
+// CloseLastChats closes the chats of a file that have timed out since its last event. For a stream, see ReadOptions.UntilNow.
 func (in *Events) CloseLastChats(set *collectors.Set) {
 	if in.File != nil {
 		count.NewTimeouts(in.Config.KPIs, set).CloseUntil(time.Now())

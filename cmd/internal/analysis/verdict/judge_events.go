@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -62,6 +63,7 @@ func readAndJudge(ctx context.Context, in *input.Events, o options, part input.R
 	collector.Channel = o.channel
 	collector.Segment = o.segment
 	part.Scope = in.ScopeOfChats(timetext.TimeRange{To: o.to}, 0) // the chats before the release are the baseline
+	part.UntilNow = true
 	read, err := in.Read(ctx, set, part)
 	if err != nil {
 		return nil, read, err
@@ -88,6 +90,14 @@ func readAndJudge(ctx context.Context, in *input.Events, o options, part input.R
 		collector.Releases = slices.DeleteFunc(collector.Releases, func(r chats.Release) bool { return r.At.After(end) })
 	}
 	r, err := collector.Judge(o.from, end, o.tolerances)
+	if errors.Is(err, errShortHistory) && in.File == nil && end.After(stored.To) {
+		// The silence is too long to compare. The time before it can still show that the release is worse, but cannot approve it.
+		r, err = collector.Judge(o.from, stored.To.Add(time.Nanosecond-QuietTime), o.tolerances)
+		if err == nil && r.Verdict != Worse {
+			err = fmt.Errorf("no events have arrived since %s; check that the bot is running, or set --to to judge an earlier period",
+				stored.To.UTC().Format(time.RFC3339))
+		}
+	}
 	if err != nil {
 		return nil, read, err
 	}

@@ -88,6 +88,8 @@ type periods struct {
 	earlier  []*period // for a canary, the old version on the day before
 }
 
+var errShortHistory = errors.New("not enough history to compare with")
+
 // noChatsError is an error that wraps ErrNoChats without repeating its text.
 type noChatsError struct{ error }
 
@@ -137,7 +139,7 @@ func (c *Collector) selectPeriods(since, end time.Time) (*periods, error) {
 		if from := lookback.DaysEarlier(span, days).From; !from.Before(first[chats.NoSide].Add(-time.Hour)) {
 			p.baseline = append(p.baseline, c.period(chats.NoSide, span, days))
 		} else if len(p.baseline) == 0 {
-			return nil, fmt.Errorf("not enough history to compare with: the events must go back to %s", from.UTC().Format(time.RFC3339))
+			return nil, fmt.Errorf("%w: the events must go back to %s", errShortHistory, from.UTC().Format(time.RFC3339))
 		}
 	}
 	return p, nil

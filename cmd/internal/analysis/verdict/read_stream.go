@@ -50,7 +50,7 @@ func locateRelease(ctx context.Context, in *input.Events, o options) (part input
 	}
 	defer disconnect()
 	since := o.from
-	end := extent.To.Add(-QuietTime)
+	end := extent.Now.Add(-QuietTime)
 	searchEnd := extent.To.Add(time.Nanosecond)
 	if !o.to.IsZero() && o.to.Before(end) {
 		end = o.to

@@ -56,14 +56,16 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		}
 		cases := read.cases
 		stored := read.Stored
+		end := time.Unix(0, read.set.Clock()).In(stored.To.Location())
 		if in.File != nil {
+			end = stored.To
 			cases.AssumeQuietUntil(time.Now())
 		}
 		if span.To.IsZero() {
-			span.To = stored.To
+			span.To = end
 		}
 		startsTooLate := span.From.After(stored.To) && !question.Traffic // if all traffic has stopped, the period has no events
-		if startsTooLate || span.To.Before(stored.From) {
+		if startsTooLate || span.From.After(span.To) || span.To.Before(stored.From) {
 			return 2, fmt.Errorf("no events in the selected period; the available events are %s", stored)
 		}
 		if err := cases.CheckFilterMatched(read.set); err != nil {
@@ -93,7 +95,8 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		case answer.Now.All+answer.Before.All == 0:
 			return 1, noCasesError(question, log)
 		case answer.Before.All == 0 && question.Traffic:
-			return 1, errors.New("no earlier day to compare the traffic with; the events must include the same hours of an earlier day")
+			return 1, fmt.Errorf("no earlier day to compare the traffic with; the events must include the same hours of an earlier day, "+
+				"but are %s", stored)
 		}
 		r := result{Answer: answer, question: answer.Question, link: *link, zone: in.Config.KPIs.Session.Location, read: read.coverage}
 		r.bot = flags.Bot

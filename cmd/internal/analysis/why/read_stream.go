@@ -64,7 +64,7 @@ func readCases(ctx context.Context, in *input.Events, q *Question, scope readSco
 
 // readSample reads as many events as the request allows.
 func readSample(ctx context.Context, in *input.Events, q *Question, scope readScope, request lookback.Request) (casesRead, error) {
-	sample, err := chooseSample(ctx, in, request)
+	sample, err := chooseSample(ctx, in, q, request)
 	if err != nil {
 		return casesRead{}, err
 	}
@@ -75,7 +75,7 @@ func readSample(ctx context.Context, in *input.Events, q *Question, scope readSc
 	cases.Segment = scope.segment
 	cases.Periods = sample.Periods
 	cases.Until = scope.span.To
-	part := input.ReadOptions{Extent: sample.extent}
+	part := input.ReadOptions{Extent: sample.extent, UntilNow: true}
 	part.Ranges = sample.Ranges
 	part.Scope = in.ScopeOfChats(timetext.TimeRange{To: scope.span.To}, 0) // the chats before --from are the baseline
 	read, err := in.Read(ctx, set, part)
@@ -88,13 +88,16 @@ func readSample(ctx context.Context, in *input.Events, q *Question, scope readSc
 }
 
 // chooseSample returns the part of the stream to read, which is empty if all events are to be read.
-func chooseSample(ctx context.Context, in *input.Events, r lookback.Request) (c coverage, err error) {
+func chooseSample(ctx context.Context, in *input.Events, q *Question, r lookback.Request) (c coverage, err error) {
 	source, extent, disconnect := in.OpenLargeStream(ctx, r.Budget)
 	c.extent = extent
 	if source == nil {
 		return c, nil
 	}
 	defer disconnect()
+	if q.Traffic { // The silence after the last message must be compared with the same hours of earlier days.
+		extent.To = extent.Now
+	}
 	c.Sample, err = lookback.Choose(ctx, source, extent, r)
 	if err == nil {
 		c.zone = r.Zone

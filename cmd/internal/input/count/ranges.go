@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
@@ -28,7 +29,7 @@ func (s *streamReader) readRanges(ctx context.Context) error {
 		if s.position.Seq < part.after {
 			s.skipped += part.after - s.position.Seq
 			s.position.Applied = stream.Applied{Seq: part.after, Count: s.position.Count}
-			s.advanceClock(part.From)
+			AdvanceClock(s.set, part.From)
 		}
 		s.last = part.last
 		if s.position.Seq < s.last {
@@ -37,7 +38,7 @@ func (s *streamReader) readRanges(ctx context.Context) error {
 			}
 		}
 		if part.last < s.streamLast { // Only a later message proves that the stream time has reached the end of the range.
-			s.advanceClock(part.To)
+			AdvanceClock(s.set, part.To)
 		}
 	}
 	return nil
@@ -98,8 +99,8 @@ func (s *streamReader) readSegment(ctx context.Context) error {
 	return nil
 }
 
-// advanceClock moves the stream time to t. The tick has a time of its own, so that the Set does not
+// AdvanceClock moves the stream time to t. The tick has a time of its own, so that the Set does not
 // take a large step for a fault of the NATS server's clock.
-func (s *streamReader) advanceClock(t time.Time) {
-	s.set.Apply(t.UnixNano(), &event.Event{HasTime: true, Time: t.UnixNano()}, nil)
+func AdvanceClock(set *collectors.Set, t time.Time) {
+	set.Apply(t.UnixNano(), &event.Event{HasTime: true, Time: t.UnixNano()}, nil)
 }

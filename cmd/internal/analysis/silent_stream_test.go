@@ -1,0 +1,53 @@
+package analysis
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+)
+
+// serveUntil returns a function that runs a command on a stream without ticks. The stream has a chat every three minutes for four days.
+func serveUntil(t *testing.T, end time.Time) func(command string) string {
+	t.Helper()
+	var events strings.Builder
+	for at := end.Add(-96 * time.Hour); at.Before(end); at = at.Add(3 * time.Minute) {
+		events.WriteString(commandtest.TurnLines(at, fmt.Sprint("/v1 shop web c", at.Unix()), "", ""))
+	}
+	url := commandtest.ServeEvents(t, events.String()).URL()
+	return func(command string) string {
+		return commandtest.RunLine(t, commands[strings.Fields(command)[0]], command+" --nats.url="+url)
+	}
+}
+
+func TestDeadBotIsNoticedWithoutTicks(t *testing.T) {
+	for name, silence := range map[string]time.Duration{"for hours": 13 * time.Hour, "for longer than time.max_jump": 30 * time.Hour} {
+		t.Run(name, func(t *testing.T) {
+			died := time.Now().Add(-silence)
+			run := serveUntil(t, died)
+			from := input.TimeFlag("from", died.Add(time.Hour))
+			for _, flags := range []string{"", from, "--max-events=2000", "--max-events=2000 " + from} {
+				assert.Regexp(t, `100% of \d+ expected chats`, run("why BotTrafficStopped "+flags), flags)
+			}
+			assert.Contains(t, run("verdict --too-few=pass "+input.TimeFlag("from", died.Add(-time.Hour))), "exit code 3\n")
+		})
+	}
+}
+
+func TestVerdictDoesNotApproveAfterASilenceThatIsLongerThanTheHistory(t *testing.T) {
+	run := serveUntil(t, december(5, 12, 0))
+	const command = "verdict --too-few=pass --from=2025-12-05T08:00:00Z"
+	assert.Contains(t, run(command), "exit code 1: no events have arrived since 2025-12-05T11:57:")
+	assert.NotContains(t, run(command+" --to=2025-12-05T12:00:00Z"), "exit code")
+}
+
+func TestWhyRefusesAStartAfterTheEndOfAFile(t *testing.T) {
+	commandtest.EnterExampleDir(t)
+	output := commandtest.RunLine(t, commands["why"], "why BotTrafficStopped release.ndjson --from=2025-12-04T09:00:00Z")
+	assert.Contains(t, output, "exit code 2: no events in the selected period")
+}
