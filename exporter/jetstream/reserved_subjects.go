@@ -30,7 +30,8 @@ func missingStreamAdvice(o *Options) string {
 			"and --nats.subjects"
 	}
 	if AreReserved(o.Subjects...) {
-		return "create the stream, for example with serve --nats.create-stream, " + otherDomain
+		return "name your stream with --nats.stream (and your mapping, if any, with --mapping.file), create the stream with " +
+			"serve --nats.create-stream, " + otherDomain
 	}
 	return "name an existing stream with --nats.stream, " + otherDomain + "; a new stream would answer any requests on its " +
 		"subjects before your bots do, so " + stream.MappingAdvice

@@ -70,6 +70,15 @@ func unmatchedFilters(filter, possible []string) (out []string) {
 	return out
 }
 
+// MatchesNothing reports whether the stream, as of the last Open or Check, cannot hold any of the subjects that the source reads.
+func (s *Source) MatchesNothing() bool {
+	current := s.latest.Load()
+	if current == nil || len(s.filter) == 0 {
+		return false
+	}
+	return len(unmatchedFilters(s.filter, possibleSubjects(&current.Config, s.originConfig))) == len(s.filter)
+}
+
 // possibleSubjects returns the subjects that the stream can hold, including subjects that it copies
 // from upstream streams. The callback returns the configuration of an upstream stream, or nil if it
 // is unknown.

@@ -96,7 +96,7 @@ func TestOperationsReportAMissingStream(t *testing.T) {
 
 	missing := stream.ErrNoStream.Error() + ": EV"
 	s = newSource(t, nc, "bot.events.>")
-	require.EqualError(t, errorOf(s.Open(t.Context(), after(0))), missing+"; create the stream, for example with serve --nats.create-stream, "+
+	require.EqualError(t, errorOf(s.Open(t.Context(), after(0))), missing+"; name your stream with --nats.stream (and your mapping, if any, with --mapping.file), create the stream with serve --nats.create-stream, "+
 		"or set --nats.jetstream-domain if it is in another JetStream domain")
 	counted := stream.Position{Created: fakeCreated, Applied: stream.Applied{Seq: 7, Count: 5}}
 	require.ErrorContains(t, errorOf(s.Open(t.Context(), counted)), missing+", but the exporter has already counted it up to message 7;")

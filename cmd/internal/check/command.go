@@ -24,6 +24,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
@@ -73,6 +74,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 	traceSettings := addTraceFlags(cmd)
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		cfg, err := settings.Config(std.Warn)
+		broker.InheritStream(settings)
 		source, natsErr := broker.SourceOptionsFor(cfg)
 		file, fileErr := inputfile.New(flags, cfg, std, slog.New(slog.DiscardHandler))
 		explainer, traceErr := traceSettings(std.Warn)
@@ -97,6 +99,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		c.sharedIDs.includeTest = cfg.KPIs.IncludeTest
 		c.explainEach = *explainEach
 		if cfg.Mapping != nil {
+			c.arrayProbe = mapping.NewDecoder(cfg.Mapping, cfg.Events)
 			c.trial = newMappingTrial(cfg.Mapping, cfg.Events)
 		}
 		if *explainEach || *live || c.trial != nil {
@@ -108,6 +111,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 				if *live {
 					return c.checkStream(ctx, broker.ConnectionConfig("bot-exporter-check", nil), source, *last, *follow)
 				}
+				file.TestsMapping = settings.MappingOnCommandLine
 				return c.checkFile(ctx, file, std.Err)
 			})
 		})
@@ -139,6 +143,8 @@ type checker struct {
 	unmatchedSubjects       string           // explains why the stream has no messages on the subjects; may be empty
 	trial                   *mappingTrial    // nil unless a mapping translates the input
 	plainTextErr            error            // explains a file that looks like plain text; nil once an event is valid
+
+	arrayProbe *mapping.Decoder // finds out whether the mapping splits a file that is one array
 
 	abbreviate bool // whether to print only the first few repetitions of each mistake; true on a terminal or with a mapping
 
@@ -206,7 +212,7 @@ func (c *checker) countHint(where position, hint lint.Finding) {
 // checkEvents checks the events of a file in the order in which they appear.
 func (c *checker) checkEvents(in io.Reader) error {
 	if c.trial != nil {
-		return eventfile.ReadForeign(in, func(line int, m *stream.Message) error {
+		return eventfile.ReadForeign(in, c.arrayProbe, func(line int, m *stream.Message) error {
 			where := position{Line: line}
 			if m.Subject != "" { // The nats CLI saves all messages on one line.
 				where = position{Sequence: m.Seq, Subject: m.Subject}

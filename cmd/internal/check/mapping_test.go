@@ -49,7 +49,7 @@ func TestOutputForAMapping(t *testing.T) {
 	show("one subject in JSON", "", onStream+" --nats.subjects=support.turn --format=json", `"(messages|events|subject|failed|ignored|chat)"|ahead`)
 	show("only ignored messages", "", onStream+" --nats.subjects=support.typing", "")
 	show("a file", file, "-", `^(line|The mapping|   )`)
-	show("a batch that the program does not split", `[{"e":"turn"}]`, "-", "")
+	show("a batch that the program does not split", `[{"e":"turn"}] [{"e":"turn"}]`, "-", "")
 	show("a chat log", "timestamp,question,answer\n2026-03-09T10:00:00Z,hi,hello\n", "-", "mapping")
 	show("retries without IDs", strings.Repeat(`{"e":"survey","stars":1,"c":1,"t":1773050400}`+"\n", 3), "-", "repetition")
 	show("a repeated mistake", strings.Repeat(`{"e":"survey","stars":1,"c":{"id":1}}`+"\n", 5), "-", "object")

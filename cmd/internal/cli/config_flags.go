@@ -22,6 +22,9 @@ type SettingFlags struct {
 	// is given, settings are also read from its newest checkpoint.
 	storagePath *string
 	mappingFile string
+	// MappingOnCommandLine is false if there is no mapping, or if it comes from the environment or a checkpoint.
+	MappingOnCommandLine bool
+	stored               engine.Checkpoint // the header of the checkpoint that Config has read, if any
 }
 
 // AddConfigFlag adds --config.file.
@@ -55,7 +58,7 @@ func AddStoredSettingFlags(c FlagSet) *SettingFlags {
 // AddMappingFlag adds --mapping.file.
 func (f *SettingFlags) AddMappingFlag(c FlagSet) {
 	c.Flag("mapping.file", "File with a jq program that translates your bots' own JSON messages into events. See "+stream.MappingGuide+".").
-		PlaceHolder("FILE").StringVar(&f.mappingFile)
+		PlaceHolder("FILE").IsSetByUser(&f.MappingOnCommandLine).StringVar(&f.mappingFile)
 }
 
 // StoragePath returns the value of --storage.path, which [AddStoredSettingFlags] must have added.
@@ -96,10 +99,11 @@ func (f *SettingFlags) Config(warn WarnFunc) (config.Config, error) {
 		}
 	}
 	if f.storagePath != nil && *f.storagePath != "" {
-		fingerprint, err := storedFingerprint(*f.storagePath)
+		stored, err := storedHeader(*f.storagePath)
 		switch {
 		case err == nil:
-			cfg = cfg.InheritFrom(fingerprint)
+			f.stored = stored
+			cfg = cfg.InheritFrom(stored.Fingerprint)
 		case Inherited("BOT_EXPORTER_STORAGE_PATH", *f.storagePath): // Container images set the variable even if there is no state.
 		case errors.Is(err, engine.ErrNoCheckpoint): // The status page suggests the flag as soon as the exporter has started.
 			warn(fmt.Sprintf("--storage.path=%s is ignored, because the exporter has not written a checkpoint yet", *f.storagePath))
@@ -110,18 +114,17 @@ func (f *SettingFlags) Config(warn WarnFunc) (config.Config, error) {
 	return cfg, cfg.Validate()
 }
 
-// storedFingerprint returns the settings that are recorded in the newest checkpoint under a storage
-// path, in their serialized form.
-func storedFingerprint(state string) (string, error) {
+// storedHeader returns the header of the newest checkpoint under a storage path.
+func storedHeader(state string) (engine.Checkpoint, error) {
 	paths, err := storage.List(CheckpointDir(state))
 	if err == nil && len(paths) == 0 {
 		err = engine.ErrNoCheckpoint
 	}
 	if err != nil {
-		return "", err
+		return engine.Checkpoint{}, err
 	}
 	info, err := storage.Inspect(paths[0])
-	return info.Header.Fingerprint, err
+	return info.Header, err
 }
 
 // WarnIfTZIgnored warns if TZ names a zone other than UTC and no time zone is configured.

@@ -16,7 +16,8 @@ type NATSFlags struct {
 	connection jetstream.Config
 	source     jetstream.Options
 
-	subjectsAreSet func() bool
+	streamIsSet, subjectsAreSet func() bool
+	storedSubjects              []string // see InheritStream
 }
 
 // DefaultStream is the default name of the event stream.
@@ -29,7 +30,9 @@ func AddNATSFlags(c FlagSet) *NATSFlags {
 	f := &NATSFlags{}
 	c.Flag("nats.url", "URL of the NATS server. For a cluster, separate the URLs with commas or repeat the flag.").Default(DefaultServer).
 		StringsVar(&f.connection.URLs)
-	c.Flag("nats.stream", "Name of the JetStream stream that stores the events.").Default(DefaultStream).StringVar(&f.source.Stream)
+	name := c.Flag("nats.stream", "Name of the JetStream stream that stores the events.")
+	f.streamIsSet = TrackSet(name)
+	name.Default(DefaultStream).StringVar(&f.source.Stream)
 	subjects := c.Flag("nats.subjects", "NATS subjects of the events in the stream. Separate several subjects with commas or repeat the "+
 		"flag. With --mapping.file, the default is the whole stream.")
 	f.subjectsAreSet = TrackSet(subjects)
@@ -66,6 +69,17 @@ func AddNATSFlags(c FlagSet) *NATSFlags {
 	return f
 }
 
+// InheritStream selects the stream and the subjects that the exporter of --storage.path reads with its mapping, unless the user has named a
+// stream. Call it after settings.Config.
+func (f *NATSFlags) InheritStream(settings *SettingFlags) {
+	stored := &settings.stored
+	if f.streamIsSet() || stored.Stream == "" || config.Defaults().WithFingerprint(stored.Fingerprint).Mapping == nil {
+		return
+	}
+	f.source.Stream = stored.Stream
+	f.storedSubjects = stored.Subjects
+}
+
 // SourceOptions returns the stream and the subjects to read. An error means that a flag is invalid.
 func (f *NATSFlags) SourceOptions() (jetstream.Options, error) {
 	o := f.source
@@ -79,7 +93,7 @@ func (f *NATSFlags) SourceOptionsFor(cfg config.Config) (jetstream.Options, erro
 	o, err := f.SourceOptions()
 	o.Foreign = cfg.Mapping != nil
 	if o.Foreign && !f.subjectsAreSet() {
-		o.Subjects = nil
+		o.Subjects = f.storedSubjects
 	}
 	return o, err
 }

@@ -94,7 +94,7 @@ func (f *SettingFlags) SuggestedStoragePath(cfg config.Config) []string {
 // LegacySettingFlags returns --storage.path if the exporter with that data directory keeps the chat
 // timeouts of an old release, because only its checkpoints record that fact.
 func LegacySettingFlags(storagePath string) []string {
-	if fingerprint, err := storedFingerprint(storagePath); err != nil || !config.Defaults().WithFingerprint(fingerprint).Legacy {
+	if stored, err := storedHeader(storagePath); err != nil || !config.Defaults().WithFingerprint(stored.Fingerprint).Legacy {
 		return nil
 	}
 	return StoragePathFlag(storagePath)

@@ -62,6 +62,7 @@ func (f *Flags) NewEvents(std cli.Stdio, name string) (*Events, error) {
 	var errs [4]error
 	in.Config, errs[0] = f.Settings.Config(in.Log.WarnConfig)
 	f.Settings.WarnIfTZIgnored(in.Config, in.Log.WarnConfig)
+	f.broker.InheritStream(f.Settings)
 	in.Stream, errs[1] = f.broker.SourceOptionsFor(in.Config)
 	in.Config.Partition, _, errs[2] = f.partition.Apply(&in.Stream)
 	in.File, errs[3] = inputfile.New(f.AnalysisFlags, in.Config, std, in.Log.Logger)

@@ -14,6 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -110,8 +111,18 @@ func (in *Events) readStream(ctx context.Context, set *collectors.Set, o ReadOpt
 	read := ReadResult{Until: counted.Opened, Expired: counted.Expired, StreamSize: max(all.Load(), o.Extent.Messages)}
 	read.Traces = counted.Traces
 	read.rejections = counted.Dated
-	if err == nil && allRejected(set) {
-		err = fmt.Errorf("stream %s has %w; %s", in.Stream.Stream, ErrNoValidEvents, in.rejectionHint(read.StreamSize))
+	advice := adviseMapping(in.Config.Mapping == nil && in.Config.Partition.Count == 0)
+	isEmpty := in.check != "" && sumCounter(set, collectors.Events) == 0 // The exporter has its own warnings.
+	subjects := strings.Join(in.Stream.Subjects, ",")
+	switch {
+	case err != nil:
+	case allRejected(set):
+		err = fmt.Errorf("stream %s has %w; %s%s", in.Stream.Stream, ErrNoValidEvents, in.rejectionHint(read.StreamSize), advice)
+	case isEmpty && source.MatchesNothing():
+		err = fmt.Errorf("stream %s does not store the subjects %s; correct --nats.stream or --nats.subjects%s",
+			in.Stream.Stream, subjects, advice)
+	case isEmpty && counted.HasMessages && (set.Clock() == 0 || in.Stream.Foreign) && o.Until.IsZero(): // Ticks alone are normal.
+		in.Log.Warn("found no events among the stream's messages; "+in.rejectionHint(0)+advice, "stream", in.Stream.Stream, "subjects", subjects)
 	}
 	return read, err
 }
@@ -166,8 +177,8 @@ func CheckHasEvents(file *inputfile.File, checkFlags []string, read count.Result
 	case allRejected(set):
 		args := append(slices.Clip(checkFlags), cli.ShellQuote(file.Name))
 		return cmp.Or(file.PlainTextError(),
-			fmt.Errorf(`%s has no valid events (%d rejected); to see why, run "bot-exporter check --explain %s"`,
-				inputfile.DisplayName(file.Name), read.Messages, strings.Join(args, " ")))
+			fmt.Errorf(`%s has no valid events (%d rejected); to see why, run "bot-exporter check --explain %s"%s`,
+				inputfile.DisplayName(file.Name), read.Messages, strings.Join(args, " "), adviseMapping(read.Rejected[event.NotCloudEvent] > 0)))
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // checkedByDefault is the number of messages that the check command reads from a stream without --last.
@@ -41,4 +42,12 @@ func (in *Events) rejectionHint(streamSize uint64) string {
 		return "to see why, open the exporter's status page"
 	}
 	return `to see why, run "` + in.checkAllCommand(streamSize) + `"`
+}
+
+// adviseMapping returns the end of an error message about an input without events.
+func adviseMapping(mayLackMapping bool) string {
+	if !mayLackMapping {
+		return ""
+	}
+	return "; " + stream.MappingAdvice
 }

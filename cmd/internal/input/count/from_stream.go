@@ -39,10 +39,11 @@ type StreamOptions struct {
 
 // StreamResult describes the stream that Stream has read.
 type StreamResult struct {
-	Opened  time.Time // when the stream was first opened
-	Expired bool      // the stream no longer has its oldest messages
-	Dated   DatedRejections
-	Traces  []tracesummary.Report // the findings about traces, as of the last message
+	Opened      time.Time // when the stream was first opened
+	Expired     bool      // the stream no longer has its oldest messages
+	HasMessages bool      // on any subject
+	Dated       DatedRejections
+	Traces      []tracesummary.Report // the findings about traces, as of the last message
 }
 
 // TooLargeError indicates that a stream exceeds StreamOptions.MaxMessages.
@@ -119,6 +120,7 @@ type streamReader struct {
 // begin records the state of the stream when it is first opened.
 func (s *streamReader) begin(now time.Time, info stream.Info) {
 	s.result = StreamResult{Opened: now, Expired: info.First > 1, Dated: DatedRejections{}}
+	s.result.HasMessages = info.Last >= max(1, info.First)
 	s.position.Stream = info.Name
 	s.position.Created = info.Created
 	s.position.Subjects = info.Filter

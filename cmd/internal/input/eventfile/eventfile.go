@@ -164,6 +164,7 @@ type scanner struct {
 	slowLine   int
 	decodeLine func(text []byte) (m Message, ok bool) // optional fast path for an event that fills a whole line
 	foreign    bool                                   // the values are the bots' own messages, so they are passed on unchanged
+	inArray    bool                                   // the last value was an element of the array that enterArray has opened
 }
 
 func newScanner(in io.Reader) *scanner {
@@ -262,6 +263,9 @@ func (s *scanner) startsValue(c byte) bool { return c == '{' || s.foreign && c =
 // has already read the first byte. If that byte starts no such value, value returns the rest of the line.
 func (s *scanner) value(first byte) ([]byte, error) {
 	text := []byte{first}
+	if s.inArray && !s.startsValue(first) {
+		return s.scalarElement(first)
+	}
 	if !s.startsValue(first) {
 		rest, err := s.in.ReadBytes('\n')
 		s.line++
@@ -313,6 +317,8 @@ func (s *scanner) skipSeparators() (byte, error) {
 			return 0, err
 		case c == '\n':
 			s.line++
+		case c == ']':
+			s.inArray = false
 		case c == byteOrderMark[0] && s.discard(byteOrderMark[1:]):
 		case s.startsValue(c) || strings.IndexByte(separators, c) < 0:
 			return c, nil

@@ -2,6 +2,7 @@ package eventfile
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"time"
 
@@ -11,14 +12,26 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// ReadForeign calls f with each message in a file of the bots' own JSON, and with the line on which the message starts. Unlike in a
-// file of events, an array is one message. A message has a subject, headers and a time only if the nats CLI has saved it.
-func ReadForeign(in io.Reader, f func(line int, m *stream.Message) error) error {
-	s := newScanner(in)
+// ReadForeign calls f with each message in a file of the bots' own JSON, and with the line on which the message starts. An array is one
+// message, unless it is the whole file and the decoder's program needs it split. A message has a subject, headers and a time only if the
+// nats CLI has saved it.
+func ReadForeign(in io.Reader, d *mapping.Decoder, f func(line int, m *stream.Message) error) error {
+	var consumed bytes.Buffer
+	mode, err := chooseArrayMode(io.TeeReader(in, &consumed), d)
+	if err != nil {
+		return err
+	}
+	s := newScanner(io.MultiReader(&consumed, in))
 	s.foreign = true
+	if mode != wholeArray {
+		_ = s.enterArray() // chooseArrayMode has read these bytes before
+	}
 	var count uint64
 	return s.each(func(raw Message) error {
 		count++
+		if mode == wrapElements && s.inArray {
+			raw.Payload = arrayOf(raw.Payload)
+		}
 		m := unwrapSaved(raw.Payload)
 		m.Seq = count
 		return f(raw.Line, &m)
@@ -28,7 +41,7 @@ func ReadForeign(in io.Reader, f func(line int, m *stream.Message) error) error 
 // DecodeMapped is like Decode for a file of the bots' own JSON, which the decoder's mapping translates.
 func DecodeMapped(in io.Reader, d *mapping.Decoder, clock *Clock, f func(*Decoded) error) error {
 	var next Decoded
-	return ReadForeign(in, func(_ int, m *stream.Message) error {
+	return ReadForeign(in, d, func(_ int, m *stream.Message) error {
 		d.Reset()
 		results := d.Decode(m)
 		for i := range results {
@@ -44,6 +57,21 @@ func DecodeMapped(in io.Reader, d *mapping.Decoder, clock *Clock, f func(*Decode
 		}
 		return nil
 	})
+}
+
+// YieldsEvent reads a file up to the first valid event that the decoder's program yields, and reports whether there is one.
+func YieldsEvent(in io.Reader, d *mapping.Decoder) (bool, error) {
+	found := errors.New("found an event")
+	err := ReadForeign(in, d, func(_ int, m *stream.Message) error {
+		if len(validEvents(d, *m)) > 0 {
+			return found
+		}
+		return nil
+	})
+	if errors.Is(err, found) {
+		return true, nil
+	}
+	return false, err
 }
 
 // unwrapSaved returns the message inside the output of "nats sub --dump" or "nats stream get --json". Any other text is a message itself.

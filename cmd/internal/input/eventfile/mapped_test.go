@@ -26,7 +26,7 @@ func TestReadForeignSplitsAndUnwrapsMessages(t *testing.T) {
 		"nats stream get -j": {"{\n \"subject\":\"a\",\"seq\":2,\"hdrs\":\"TkFUUy8xLjANCks6IHYNCg0K\",\"data\":\"e30=\",\"time\":\"2026-03-14T09:30:05Z\"\n}", []string{"1 {} on a map[K:[v]] 1773480605000000000"}},
 	} {
 		var got []string
-		require.NoError(t, ReadForeign(strings.NewReader(c.file), func(line int, m *stream.Message) error {
+		require.NoError(t, ReadForeign(strings.NewReader(c.file), decoderOf(t, "empty"), func(line int, m *stream.Message) error {
 			text := fmt.Sprintf("%d %s", line, m.Data)
 			if m.Subject != "" {
 				text += fmt.Sprintf(" on %s %v %d", m.Subject, m.Header, m.Time)

@@ -52,7 +52,10 @@ func (f *File) classify(ctx context.Context) error {
 		return err
 	}
 	if f.cfg.Mapping != nil && jsonLine.Match(prefix) {
-		return nil // The bots' own messages can resemble a chat log or traces.
+		prefix = bytes.Clone(prefix) // isMapped reads on
+		if mapped, err := f.isMapped(ctx, prefix); mapped || err != nil {
+			return err
+		}
 	}
 	f.text = detectText(prefix)
 	if isTraces(prefix) {

@@ -30,6 +30,8 @@ type File struct {
 	Log   *chatlog.Log // the content of a chat log; nil for any other file, and before Open
 	Kind  Kind         // set by Open
 	Quiet bool         // keeps Open from printing anything
+	// TestsMapping applies the mapping to a JSON file even if it yields no event, so that the caller can show why.
+	TestsMapping bool
 
 	cfg     config.Config
 	options chatlog.Options
