@@ -40,10 +40,11 @@ func TestDeadBotIsNoticedWithoutTicks(t *testing.T) {
 }
 
 func TestVerdictDoesNotApproveAfterASilenceThatIsLongerThanTheHistory(t *testing.T) {
-	run := serveUntil(t, december(5, 12, 0))
-	const command = "verdict --too-few=pass --from=2025-12-05T08:00:00Z"
-	assert.Contains(t, run(command), "exit code 1: no events have arrived since 2025-12-05T11:57:")
-	assert.NotContains(t, run(command+" --to=2025-12-05T12:00:00Z"), "exit code")
+	died := time.Now().AddDate(0, 0, -10)
+	run := serveUntil(t, died)
+	command := "verdict --too-few=pass " + input.TimeFlag("from", died.Add(-4*time.Hour))
+	assert.Contains(t, run(command), "exit code 1: no events have arrived since")
+	assert.NotContains(t, run(command+" "+input.TimeFlag("to", died)), "exit code")
 }
 
 func TestWhyRefusesAStartAfterTheEndOfAFile(t *testing.T) {

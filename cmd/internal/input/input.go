@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"time"
 
 	"github.com/alecthomas/kingpin/v2"
 
@@ -38,6 +39,9 @@ func AddFlags(cmd *kingpin.CmdClause, level string, c cli.AnalysisCommand) *Flag
 
 // defaultBudget is a number of messages that takes a few seconds to read and less than 300 MB to analyze.
 const defaultBudget = 1_000_000
+
+// archiveAge is the silence after which a stream is taken for an archive, such as a restored backup, rather than for an outage.
+const archiveAge = 28 * 24 * time.Hour
 
 // Events describes a file or a stream, and the settings with which its events are counted. Reading does not change it.
 type Events struct {
@@ -128,6 +132,10 @@ func (in *Events) OpenLargeStream(ctx context.Context, messages uint64) (_ *jets
 		return nil, stream.Extent{}, nil
 	}
 	extent, err := source.Extent(ctx)
+	if extent.Messages > 0 && extent.Now.Sub(extent.To) > archiveAge {
+		in.Log.Warn("stream has had no messages for over four weeks; the analysis ends at its last message", "last_message", extent.To.UTC())
+		extent.Now = extent.To
+	}
 	if err != nil || extent.Messages <= messages {
 		disconnect()
 		return nil, extent, nil
