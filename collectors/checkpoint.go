@@ -20,7 +20,7 @@ const (
 
 // rulesVersion must be incremented whenever the same messages lead to a different state although the
 // encoding is unchanged, so that replicas with different counting rules are not compared.
-const rulesVersion = 2
+const rulesVersion = 3
 
 // StateVersion identifies the counting rules and the checkpoint encoding. Two builds with the same
 // StateVersion produce identical bytes from the same messages.
@@ -41,12 +41,17 @@ var optionalMetrics = slices.Collect(maps.Values(optionalSections))
 // Unlike optionalSections, it lets a module add a metric without being mentioned in this file.
 const optionalSuffix = "_optional"
 
+// ignoredSection has the number of messages that a mapping has ignored. Releases up to 0.9.0 did not count them, so the number differs
+// between replicas that were upgraded at different times.
+const ignoredSection = "ignored" + optionalSuffix
+
 // IsOptionalSection reports whether the named section may be missing from a checkpoint, and may
 // therefore differ between replicas.
 func IsOptionalSection(section string) bool {
 	return optionalSections[section] != nil || section == slotsSection || section == session.VisitsSection ||
 		section == session.HandledSection || section == session.FailuresSection || section == BaselinesSection ||
-		section == DetectorsSection || section == WorseningsSection || strings.HasSuffix(section, optionalSuffix)
+		section == DetectorsSection || section == WorseningsSection || section == session.OriginsSection ||
+		strings.HasSuffix(section, optionalSuffix)
 }
 
 // optionalState returns the metric that is saved in the named optional section.
@@ -78,6 +83,11 @@ func (s *Set) smallSections() []codec.Section {
 		if len(m.optional) > 0 {
 			list = append(list, sectionOfParts(m.Name+optionalSuffix, optionalSavers(m)))
 		}
+	}
+	if s.stream.ignored.Value(0, ignoredMapping) > 0 {
+		w := codec.NewWriter(nil)
+		s.stream.ignored.Part(ignoredMapping).Save(w)
+		list = append(list, encodedSection(ignoredSection, w))
 	}
 	return append(list, sectionOfParts(slotsSection, slotSavers(s.modules)))
 }
@@ -253,6 +263,11 @@ func (s *Set) restore(saved []RawSection, largeSections func(sectionReader) erro
 			}
 		} else if d == LastEvent {
 			s.sessions.LastSeen(s.stream.last.Observe)
+		}
+	}
+	if _, ok := byName[ignoredSection]; ok {
+		if err := read(ignoredSection, moduleVersion, s.stream.ignored.Load); err != nil {
+			return err
 		}
 	}
 	var restored []*Module

@@ -14,10 +14,11 @@ import (
 func (s *Set) Eraser() func(bot string, channels []string, user string) session.Erased {
 	sessions := s.sessions.Eraser()
 	return func(bot string, channels []string, user string) (e session.Erased) {
+		ids := slices.Compact(append(spellings(user), event.ShortenID(user)))
 		for _, b := range spellings(bot) {
 			for _, channel := range channels {
 				for _, c := range spellings(channel) {
-					for _, u := range spellings(user) {
+					for _, u := range ids {
 						e.Add(sessions.Erase(b, c, u))
 					}
 				}

@@ -42,7 +42,7 @@ const (
 	Rejected              // not a valid event
 	Ignored               // a valid event whose env is "test", in any letter case
 	Duplicate             // an event that was already counted
-	Ticked                // an empty "tick" message, which only advances stream time
+	Ticked                // a tick or a message that the mapping ignores, which only advances stream time
 )
 
 // New returns an empty Set.
@@ -93,6 +93,9 @@ func newSet(cfg Config) *Set {
 // Apply updates the state with one stream message and reports how the message was handled. The
 // first argument is the time at which NATS stored the message, in Unix nanoseconds. Pass either the
 // decoded event or, if decoding failed, the rejection. Apply does not retain the event.
+//
+// Apply completes a mapped event in place, as [Set.Inherit] describes. If that fails, it rejects the event, and
+// [event.Event.Incomplete] returns the reason.
 func (s *Set) Apply(stored int64, e *event.Event, reject *event.Reject) Disposition {
 	valid := e
 	if reject != nil {
@@ -109,6 +112,10 @@ func (s *Set) Apply(stored int64, e *event.Event, reject *event.Reject) Disposit
 	if f := s.sessions.Advance(stored); f != nil {
 		s.count(f)
 	}
+	if reject == nil && e.Mapped {
+		s.Inherit(s.Clock(), e)
+		reject = e.Incomplete()
+	}
 	switch {
 	case reject != nil:
 		s.stream.rejected.Add(s.stream.rejected.Row(reject.Reason.String(), reject.Kind.String()), max(1, reject.ReceiverRejected))
@@ -116,6 +123,9 @@ func (s *Set) Apply(stored int64, e *event.Event, reject *event.Reject) Disposit
 			s.onReject(stored, e, reject)
 		}
 		return Rejected
+	case e.IsTick() && e.Mapped:
+		s.stream.ignored.Inc(0, ignoredMapping)
+		return Ticked
 	case e.IsTick() || s.excludes(e):
 		return Ticked
 	case e.IsTest() && !s.cfg.IncludeTest:
@@ -127,6 +137,14 @@ func (s *Set) Apply(stored int64, e *event.Event, reject *event.Reject) Disposit
 	}
 	s.applyEvent(e, stored)
 	return Counted
+}
+
+// Inherit gives a valid, mapped event the bot, the channel and the user that it lacks, and remembers its chat for later events. It counts
+// nothing. Callers need it only for the events that they do not pass to [Set.Apply].
+func (s *Set) Inherit(stored int64, e *event.Event) {
+	if e.Mapped {
+		s.sessions.Inherit(e, stored)
+	}
 }
 
 func (s *Set) applyEvent(e *event.Event, stored int64) {

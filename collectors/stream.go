@@ -18,7 +18,7 @@ var (
 	EventsDuplicate = metric.StreamCounter("bot_events_duplicate_total",
 		"Number of events that were skipped because an event with the same source and id had already been counted.")
 	EventsIgnored = metric.StreamCounter("bot_events_ignored_total",
-		"Number of valid events that were ignored, by reason.",
+		"Number of test events, and of messages for which the mapping yielded nothing, by reason.",
 		metric.EnumLabel[ignoreReason]("reason"))
 	EventsClamped = metric.StreamCounter("bot_events_clamped_total",
 		"Number of events whose timestamp was too far in the past or future. They were counted at the time when NATS stored "+
@@ -62,12 +62,20 @@ var (
 		UnitSeconds, All(EventDelay)).formerly("Average delay of events")
 )
 
-// ignoreReason is the reason why a valid event was not counted.
+// ignoreReason is the reason why a valid message was not counted.
 type ignoreReason uint8
 
-const ignoredTest ignoreReason = 1 // the event's env is "test"
+const (
+	ignoredTest    ignoreReason = iota + 1 // the event's env is "test"
+	ignoredMapping                         // the mapping yielded nothing
+)
 
-func (i ignoreReason) String() string { return [...]string{"", "test", ""}[min(i, 2)] }
+// IgnoredByMapping is the reason in EventsIgnored for the messages for which the mapping yielded nothing.
+const IgnoredByMapping = "mapping"
+
+func (i ignoreReason) String() string {
+	return [...]string{"", "test", IgnoredByMapping, ""}[min(i, 3)]
+}
 
 // streamCounters holds the stream metrics that the Set updates directly. Most of them count
 // messages that never reach the modules, such as rejected and duplicate events.
@@ -102,9 +110,10 @@ func newStream(d deps) *Module {
 	events := metric.NewCounterVec1[event.Kind](Events, d.pairs)
 	clamped := metric.NewCounterVec1[session.Clamp](EventsClamped, d.pairs)
 	delay := metric.NewHistogramVec(EventDelay, d.pairs)
+	ignored := s.ignored.Part(ignoredTest) // the rest is saved in ignoredSection
 	return &Module{
 		Name: streamModule, Title: "Stream",
-		families: []metric.Family{events, s.rejected, s.duplicates, s.ignored, clamped, s.doubted, delay, s.last, s.lost, d.overflow},
+		families: []metric.Family{events, s.rejected, s.duplicates, ignored, clamped, s.doubted, delay, s.last, s.lost, d.overflow},
 		kinds:    event.Kinds(),
 		count: func(f *session.Fact) {
 			events.Inc(0, f.Kind)
@@ -119,4 +128,9 @@ func newStream(d deps) *Module {
 		// KPIs is empty because these metrics describe the exporter rather than a bot.
 		Headlines: []KPI{CountedEvents, RejectedMessages, DuplicateEvents, LostMessages},
 	}
+}
+
+// HasValidEvents reports whether any event has been counted, or ignored as a test.
+func (s *Set) HasValidEvents() bool {
+	return s.pairs.Len() > 0 || s.stream.ignored.Value(0, ignoredTest) > 0
 }

@@ -212,10 +212,11 @@ func (b *board) healthEvents() {
 	overflow := collectors.LabelOverflow
 	b.collapsedRow("Events")
 	b.line(8,
-		b.bars("Skipped and adjusted events", "Duplicate events and test events are skipped. An event is \"clamped\" if its timestamp is "+
-			"too far in the past or the future. The exporter counts a clamped event at the time when NATS stored it.").
+		b.bars("Skipped and adjusted events", "Duplicate events, test events and messages that the mapping ignores are skipped. An event "+
+			"is \"clamped\" if its timestamp is too far in the past or the future. The exporter counts a clamped event at the time when NATS "+
+			"stored it.").
 			series("duplicates", b.perStep(countAll(collectors.EventsDuplicate)), color(neutral)).
-			series("test events", b.perStep(countAll(collectors.EventsIgnored)), color(primary)).
+			series("ignored: {{reason}}", b.perStep(countAll(collectors.EventsIgnored), collectors.EventsIgnored.Label("reason"))).
 			series("clamped: {{direction}}", b.perStep(countAll(collectors.EventsClamped), collectors.EventsClamped.Label("direction"))).
 			noValue(noEvent),
 		b.lines("HTTP receiver traffic", "Number of events that the HTTP receivers stored in NATS, and number of rejections by reason. The "+

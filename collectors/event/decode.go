@@ -10,6 +10,7 @@ import (
 type Config struct {
 	TypePrefix string // prefix of the CloudEvents type, as in bot.chat.started; "bot." if empty
 	MaxSize    int    // maximum payload size in bytes; 64 KiB if not positive
+	Mapped     bool   // the events come from a mapping, so they may lack the fields that they can inherit
 }
 
 // Default values for Config.
@@ -23,6 +24,7 @@ const (
 type Decoder struct {
 	prefix  string
 	maxSize int
+	mapped  bool
 	header  attributes
 	raw     rawMessage
 	slow    slowParser
@@ -30,7 +32,7 @@ type Decoder struct {
 
 // NewDecoder returns a Decoder. Every value of c is valid.
 func NewDecoder(c Config) *Decoder {
-	d := &Decoder{prefix: c.TypePrefix, maxSize: c.MaxSize}
+	d := &Decoder{prefix: c.TypePrefix, maxSize: c.MaxSize, mapped: c.Mapped}
 	if d.prefix == "" {
 		d.prefix = DefaultTypePrefix
 	}
@@ -90,6 +92,7 @@ func (d *Decoder) decode(header map[string][]string, payload []byte, e *Event) *
 		}
 		d.raw.root = 0
 	}
+	e.Mapped = d.mapped
 	r := d.raw.validate(d.prefix, e)
 	if r != nil && r.Reason == UnknownType && d.raw.get(fType).s == DeadLetter {
 		if reported := parseDeadLetter(payload); reported != nil {

@@ -51,6 +51,11 @@ type Event struct {
 	// Untimed marks an answer whose own time a chat log does not record, so it counts as immediate. It is not part of the schema either.
 	Untimed bool
 
+	// These fields are set only for the results of a mapping, and are not part of the schema.
+	Mapped    bool      // the event may inherit Bot, Channel and its user; a mapped tick is a message that the mapping has ignored
+	Ambiguous bool      // Bot was inherited, although several bots used the chat ID at the same time
+	UserKey   [2]uint64 // keyed hash of the user that an event of a chat has named or inherited; User stays empty if it was inherited
+
 	Input   Input
 	Cause   Cause // HandoverRequested: CauseAbsent if the event names no cause
 	Via     Via

@@ -9,6 +9,8 @@ type Reject struct {
 	Kind   Kind   // the event's kind; None if the type attribute is unknown or was not checked
 	Field  string // path of the field, such as "data.bot"; empty if no field is at fault
 
+	NotInherited bool // Field is missing from a mapped event, and no earlier event of its chat is known to have it
+
 	// ReceiverRejected is set if the message is a report from the HTTP receiver (see DeadLetter).
 	// It is the number of events that the receiver rejected.
 	ReceiverRejected uint64

@@ -102,7 +102,11 @@ func (r *rawMessage) fill(e *Event) *Reject {
 	if rej := r.applyPlan(afterKind, e); rej != nil {
 		return rej
 	}
-	if rej := r.applyPlan(plans[e.Kind], e); rej != nil {
+	plan := plans[e.Kind]
+	if e.Mapped {
+		plan = mappedPlans[e.Kind]
+	}
+	if rej := r.applyPlan(plan, e); rej != nil {
 		return rej
 	}
 	if v := r.get(fBotVersion); v.kind == '"' && len(v.s) <= MaxName {

@@ -26,7 +26,7 @@ func (t *State) Sections() []codec.Section {
 	section := func(name string, write func(*codec.Writer)) codec.Section {
 		return codec.Section{Name: name, Version: StateVersion, Write: write}
 	}
-	return []codec.Section{
+	list := []codec.Section{
 		section("session", func(w *codec.Writer) { w.Raw(small.Bytes()) }),
 		section("session.users", t.users.known.Freeze(putUser)),
 		section("session.days", t.days.sent.Freeze(func(w *codec.Writer, n *uint32) { w.Uint(uint64(*n)) })),
@@ -42,6 +42,10 @@ func (t *State) Sections() []codec.Section {
 		section("session.dedup", t.dedup.known.Freeze()),
 		section("session.ended", t.ended.Freeze(func(w *codec.Writer, at *int64) { w.Int(*at) })),
 	}
+	if t.origins.count > 0 {
+		list = append(list, section(OriginsSection, t.origins.freeze()))
+	}
+	return list
 }
 
 // Restore loads checkpoint sections into an empty State. The State must have the same configuration
@@ -84,6 +88,7 @@ func (t *State) Restore(read func(section string, version uint64, get func(*code
 		{VisitsSection, func(r *codec.Reader) { t.users.pastMidnight.Restore(r, getPastMidnight) }},
 		{HandledSection, t.loadHandled},
 		{FailuresSection, t.failures.load},
+		{OriginsSection, t.origins.load},
 	} {
 		if err := read(s.name, StateVersion, s.get); err != nil && !errors.Is(err, codec.ErrMissingSection) {
 			return err

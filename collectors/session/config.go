@@ -21,7 +21,7 @@ type Config struct {
 	MaxChats        int // maximum open chats; at the limit, the chat with the earliest deadline is evicted
 
 	FeedbackWindow time.Duration // how long a message or CSAT rating is remembered after its last use, in stream time
-	MaxMessages    int           // maximum number of bot messages remembered for ratings; also limits CSAT ratings
+	MaxMessages    int           // maximum number of bot messages remembered for ratings; also limits CSAT ratings and origins
 
 	Windows   []time.Duration // rolling windows for user counts, in whole hours and ascending order
 	Retention time.Duration   // how long inactive users are remembered; at least the longest window
@@ -91,6 +91,15 @@ func (c *Config) TimeoutsByChannel() func(channel string) Timeouts {
 		idle := cs.timeouts[cs.classOf(channel)]
 		return Timeouts{Idle: idle, Operator: max(idle, cs.operatorTimeout), UserSession: cs.userSessions[strings.ToLower(channel)]}
 	}
+}
+
+// OriginRetention returns the longest time after a chat's last event for which mapped events can inherit from the chat.
+func (c *Config) OriginRetention() time.Duration {
+	longest := max(c.IdleTimeout, c.OperatorTimeout)
+	for _, timeout := range c.IdleTimeouts {
+		longest = max(longest, timeout)
+	}
+	return longest + c.OperatorTimeout + c.FeedbackWindow
 }
 
 // eventTime returns the time of e. If e has no time, or its time is more than MaxPast before or

@@ -15,10 +15,11 @@ type Erased struct {
 	Chats int // open chats that referred to the person
 
 	Persons int // person records, one per channel, which hold the last device and browser
+	Origins int // recent chats from which mapped events could inherit the person
 }
 
 // Any reports whether any record was removed.
-func (e Erased) Any() bool { return e.Users+e.Days+e.Chats+e.Persons > 0 }
+func (e Erased) Any() bool { return e.Users+e.Days+e.Chats+e.Persons+e.Origins > 0 }
 
 // Add adds the counts of o to e.
 func (e *Erased) Add(o Erased) {
@@ -26,6 +27,7 @@ func (e *Erased) Add(o Erased) {
 	e.Days += o.Days
 	e.Chats += o.Chats
 	e.Persons += o.Persons
+	e.Origins += o.Origins
 }
 
 // Eraser removes users from a State, which must not be modified in any other way while the Eraser
@@ -42,6 +44,7 @@ type Eraser struct {
 	next  []uint32
 	// renamed lists the open chats that belong to a person but have reported another user since.
 	renamed map[table.Key][]uint32
+	origins map[table.Key][]uint64 // see origins.idsByUser
 }
 
 type client struct{ device, browser label }
@@ -51,7 +54,7 @@ func (t *State) Eraser() *Eraser {
 	used := t.chats.Used()
 	size := bits.Len(uint(len(used)))
 	r := &Eraser{state: t, shift: 64 - size, first: make([]uint32, 1<<size), next: make([]uint32, len(used)),
-		renamed: map[table.Key][]uint32{}}
+		renamed: map[table.Key][]uint32{}, origins: t.origins.idsByUser()}
 	for i, used := range used {
 		if !used {
 			continue
@@ -74,7 +77,7 @@ func (t *State) Eraser() *Eraser {
 }
 
 // Erase removes everything that identifies one user: the records for each of the user's devices and
-// browsers, the person record that those devices share, and all references from open chats. Pass
+// browsers, the person record that those devices share, and all references from chats. Pass
 // the bot and channel names as they appear in events, even if their labels show "__other__".
 //
 // Data that is not keyed by user is kept. This includes message ratings and CSAT ratings, which are
@@ -96,6 +99,11 @@ func (r *Eraser) Erase(bot, channel, user string) (e Erased) {
 		e.Persons++
 	}
 	t.handled.byPerson.Delete(key)
+	for _, id := range r.origins[key] {
+		t.origins.eraseUser(id, key)
+		e.Origins++
+	}
+	delete(r.origins, key)
 	for _, i := range r.renamed[key] {
 		c, _ := t.contacts.Put(t.contactKey(i))
 		c.person = table.Key{}
@@ -125,7 +133,7 @@ func (u *users) erase(id table.Key) bool {
 }
 
 // Rekey switches to a new hash key and removes every hash made with the old key. New hashes cannot
-// be compared with old hashes, so it discards all users, rolling windows, persons, event IDs,
+// be compared with old hashes, so it discards all users, rolling windows, persons, event IDs, origins,
 // message ratings and CSAT ratings. Every user then counts as new. Open chats are kept, but events
 // no longer match them, so they close when they time out.
 func (t *State) Rekey(key [16]byte) {
@@ -148,6 +156,7 @@ func (t *State) Rekey(key [16]byte) {
 	t.ratings.csat.Reset()
 	t.handled = newHandledChats(t.cfg)
 	t.failures = failures{}
+	t.origins = origins{}
 	t.ended.Reset()
 	t.contacts.Reset()
 	t.segments.closed.Reset()

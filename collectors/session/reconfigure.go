@@ -31,6 +31,7 @@ func (t *State) MigrateFrom(old *State) {
 	t.contacts = old.contacts
 	t.segments = old.segments
 	t.failures = old.failures
+	t.origins = old.origins
 	t.chats.adopt(&old.chats, t.pairs)
 }
 

@@ -23,6 +23,8 @@ type State struct {
 	doubted bool // whether CheckClock rejected the previous message's timestamp as too far ahead
 	pairs   *metric.Pairs
 
+	originRetention int64 // cached result of cfg.OriginRetention
+
 	hash     hasher
 	dedup    dedup
 	users    users
@@ -33,6 +35,7 @@ type State struct {
 	handled  handledChats
 	segments segments
 	failures failures
+	origins  origins
 	ended    table.LRU[int64] // time of each recent chat.ended event, so that late events do not reopen the chat
 
 	devices    *metric.Limit
@@ -50,7 +53,7 @@ type State struct {
 // metrics.
 func New(cfg Config, pairs *metric.Pairs) *State {
 	return &State{
-		cfg: cfg, pairs: pairs,
+		cfg: cfg, pairs: pairs, originRetention: int64(cfg.OriginRetention()),
 		hash:       hasher{key: cfg.Key},
 		dedup:      dedup{window: cfg.DedupWindow.Nanoseconds(), max: cfg.DedupMax},
 		users:      newUsers(cfg),
@@ -75,12 +78,13 @@ func (t *State) Clock() int64 { return t.clock }
 // doubts it, and returns the current stream time and true instead.
 //
 // A jump is accepted anyway if the event's own time agrees with it, or if the previous message was
-// doubted too. e is nil if the message is not a valid event. CheckClock must be called exactly once
-// per message, before Advance.
+// doubted too. It is also accepted for a mapped event without a time, because a team's own stream has no
+// ticks. e is nil if the message is not a valid event. CheckClock must be called exactly once per message,
+// before Advance.
 func (t *State) CheckClock(stored int64, e *event.Event) (effective int64, doubted bool) {
 	far := t.pairs.Origin != 0 && stored > t.clock && distance(stored, t.clock) > uint64(t.cfg.MaxJump)
 	doubted = far && !t.doubted
-	if doubted && e != nil && e.HasTime {
+	if doubted && e != nil && (e.HasTime || e.Mapped && !e.IsTick()) {
 		_, clamped := t.cfg.eventTime(e, stored)
 		doubted = clamped != Unclamped
 	}
@@ -101,6 +105,7 @@ func (t *State) Advance(stored int64) *Fact {
 	t.clock = max(t.clock, stored)
 	t.ratings.advance(t.clock)
 	t.segments.expire(t.clock - t.ratings.window)
+	t.origins.expire(t.clock - t.originRetention)
 	for n := 0; n < maxExpiredPerCall && t.ended.Len() > 0 && t.clock-t.ended.Oldest() > reorderWindow; n++ {
 		t.ended.DropOldest()
 	}
@@ -134,8 +139,10 @@ func (t *State) NextTimeout() (at int64, ok bool) {
 // Duplicate reports whether an event with the same source and ID is still remembered. If not, it
 // remembers this event. An event without an ID is known to be unique.
 func (t *State) Duplicate(e *event.Event) bool {
-	return e.ID != "" && t.dedup.seen(t.hash.hash('e', e.Source, e.ID), t.clock)
+	return e.ID != "" && t.dedup.seen(t.eventKey(e), t.clock)
 }
+
+func (t *State) eventKey(e *event.Event) table.Key { return t.hash.hash('e', e.Source, e.ID) }
 
 func (t *State) reset(e *event.Event) *Fact {
 	f := &t.fact

@@ -34,10 +34,7 @@ type identity struct {
 // identify determines the person, device and browser of an event. It also stores the values that
 // the event reports, both in the person's record and in c, which is nil if the chat is not open.
 func (t *State) identify(f *Fact, c *chat) identity {
-	var w identity
-	if f.User != "" {
-		w.key = t.hash.hash('u', f.Bot, f.Channel, f.User)
-	}
+	w := identity{key: t.userKey(f.Event)}
 	device, browser := t.reportedClient(f.Event)
 	w.device = device
 	w.browser = browser
@@ -80,6 +77,14 @@ func (t *State) identify(f *Fact, c *chat) identity {
 		*v = now
 	}
 	return w
+}
+
+// userKey returns the key of the user that an event has named or inherited, or the zero key.
+func (t *State) userKey(e *event.Event) table.Key {
+	if e.User == "" || e.UserKey != [2]uint64{} {
+		return table.Key{Hi: e.UserKey[0], Lo: e.UserKey[1]}
+	}
+	return t.hash.hash('u', e.Bot, e.Channel, e.User)
 }
 
 // either returns the newly reported device or browser name, or the remembered name if none was

@@ -63,11 +63,12 @@ var settings = []setting{
 
 	{name: "feedback.window",
 		help: "How long the exporter remembers a bot response or a CSAT rating after it was last sent or rated. Within this time, " +
-			"another rating replaces the earlier rating. After this time, it is counted as a new rating.",
+			"another rating replaces the earlier rating. After this time, it is counted as a new rating. Mapped events can also " +
+			"inherit from a closed chat for this long.",
 		field: func(c *Config) field { return durationField{&c.KPIs.Session.FeedbackWindow} }, check: checkTimeout},
 	{name: "feedback.max_messages",
-		help: "Maximum number of bot responses to remember for feedback ratings. The same limit applies separately to CSAT ratings. " +
-			"At the limit, the least recently used entry is removed.",
+		help: "Maximum number of bot responses to remember for feedback ratings. The same limit applies separately to CSAT ratings, " +
+			"and to the chats that mapped events inherit from. At the limit, the least recently used entry is removed.",
 		field: func(c *Config) field { return intField{&c.KPIs.Session.MaxMessages} }},
 
 	{name: "users.windows",

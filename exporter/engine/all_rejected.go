@@ -36,8 +36,7 @@ func (e *Engine) allRejected() bool {
 		return false
 	}
 	// Unlike the run, the counters survive a restart.
-	hadValid := e.hasCounted(collectors.Events) || e.hasCounted(collectors.EventsIgnored)
-	return !hadValid && e.hasCounted(collectors.EventsRejected)
+	return !e.set.HasValidEvents() && e.hasCounted(collectors.EventsRejected)
 }
 
 // hasCounted reports whether any series of a counter is above zero.

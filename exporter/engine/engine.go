@@ -193,6 +193,13 @@ func (e *Engine) applyMessage(m *stream.Message, decoded *decodedMessage) {
 
 // applyEvent applies one of the events of a message.
 func (e *Engine) applyEvent(m *stream.Message, result *mapping.Result) collectors.Disposition {
+	if e.set.Clock() == 0 && e.status.stream.First > 1 {
+		e.recorder.StartsLate(m.Time)
+	}
+	disposition := e.set.Apply(m.Time, &result.Event, result.Reject)
+	if result.Reject == nil {
+		result.Reject = result.Event.Incomplete()
+	}
 	switch {
 	case result.Reject != nil:
 		e.rejects.add(m, *result.Reject, e.log)
@@ -206,10 +213,6 @@ func (e *Engine) applyEvent(m *stream.Message, result *mapping.Result) collector
 			e.partition.check(m, &result.Event)
 		}
 	}
-	if e.set.Clock() == 0 && e.status.stream.First > 1 {
-		e.recorder.StartsLate(m.Time)
-	}
-	disposition := e.set.Apply(m.Time, &result.Event, result.Reject)
 	if disposition != collectors.Counted {
 		return disposition
 	}

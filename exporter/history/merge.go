@@ -184,11 +184,14 @@ func (d *Day) repeatVisits(r Range, since session.Date) (n int64) {
 	return n
 }
 
-// messages returns the number of messages in r, apart from ticks. Unlike the number of counted events, it depends neither
-// on the settings nor on earlier messages.
+// messages returns the number of messages in r, apart from ticks and messages that a mapping ignores. Unlike the number of counted
+// events, it depends neither on the settings nor on earlier messages.
 func (d *Day) messages(r Range) (n int64) {
 	counters := []*metric.Def{collectors.Events, collectors.EventsRejected, collectors.EventsDuplicate, collectors.EventsIgnored}
 	countsMessages := d.seriesOf(counters)
+	if i := slices.Index(d.Series, collectors.EventsIgnored.Name+labelSeparator+collectors.IgnoredByMapping); i >= 0 {
+		countsMessages[i] = false
+	}
 	for _, p := range d.Changes {
 		if series, _ := p.Series(); countsMessages[series] && r.touches(p.Step) {
 			n += p.N

@@ -81,10 +81,6 @@ func (b *budget) instrument(query *gojq.Query) []gojq.CompilerOption {
 	return []gojq.CompilerOption{gojq.WithFunction("_charge", 0, 0, b.charge), gojq.WithFunction("_charge_repeat", 2, 2, b.chargeRepeat)}
 }
 
-func call(name string, args ...*gojq.Query) *gojq.Query {
-	return &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeFunc, Func: &gojq.Func{Name: name, Args: args}}}
-}
-
 // charge is a jq function that charges for the size of its input, and returns the input.
 func (b *budget) charge(input any, _ []any) any {
 	switch v := input.(type) {

@@ -1,8 +1,6 @@
 package mapping
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"math"
 	"math/big"
@@ -43,13 +41,8 @@ func appendConverted(dst []byte, name string, value any) []byte {
 	}
 	switch fieldTypes[name] {
 	case event.TypeName, event.TypeText:
-		if name == "error" && text == "0" && value != "0" {
-			break // The code 0 usually means success, so it must not count as an error.
-		}
-		if len(text) > event.MaxName && (name == "chat" || name == "user" || name == "message") {
-			// Some platforms have longer IDs than the schema allows, and jq has no hash function.
-			sum := sha256.Sum256([]byte(text))
-			text = hex.EncodeToString(sum[:])
+		if name == "chat" || name == "user" || name == "message" {
+			text = event.ShortenID(text)
 		}
 		return appendString(dst, text)
 	case event.TypeScore, event.TypeScale, event.TypeTokens, event.TypeSeconds, event.TypeCost, event.TypeGrade:
@@ -66,6 +59,35 @@ func appendConverted(dst []byte, name string, value any) []byte {
 	default:
 	}
 	return appendUnchanged(dst, value)
+}
+
+// otherError is OpenTelemetry's name for an error of an unknown type.
+const otherError = "_OTHER"
+
+// errorType returns a valid value for the field error, or nil for success. Rejecting the event would hide exactly the failed calls.
+func errorType(value any) any {
+	switch v := value.(type) {
+	case bool:
+		if !v {
+			return nil
+		}
+		return otherError
+	case map[string]any:
+		if len(v) == 0 {
+			return nil
+		}
+		return otherError
+	case []any:
+		return otherError
+	}
+	text, _ := scalarText(value)
+	if text == "0" && value != "0" {
+		return nil
+	}
+	if encoded := string([]rune(text)); len(encoded) > event.MaxName { // Replacing invalid UTF-8 makes a text longer.
+		return otherError
+	}
+	return value
 }
 
 // scalarText returns the text of a string or a number.

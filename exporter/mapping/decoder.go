@@ -23,6 +23,7 @@ type Decoder struct {
 
 // NewDecoder returns a Decoder. If p is nil, each message must be an event.
 func NewDecoder(p *Program, cfg event.Config) *Decoder {
+	cfg.Mapped = p != nil
 	d := &Decoder{events: event.NewDecoder(cfg)}
 	if p != nil {
 		d.translator = NewTranslator(p, cfg)
@@ -49,27 +50,26 @@ func (d *Decoder) IsFull() bool {
 	return len(d.results) >= fullResults || d.translator != nil && len(d.translator.encoder.text) >= fullBytes
 }
 
-// Decode returns at least one result for a message. A message that the program ignores becomes a tick, so that it still advances the
-// clock. The results are valid until Reset, and may share memory with the message.
+// Decode returns at least one result for a message. A message that the program ignores becomes a mapped tick, so that it still
+// advances the clock. The results are valid until Reset, and may share memory with the message.
 func (d *Decoder) Decode(m *stream.Message) []Result {
 	start := len(d.results)
-	if d.translator == nil {
+	if d.translator == nil || isTick(m) {
 		d.decodeEvent(m.Header, m.Data)
 		return d.results[start:]
 	}
-	outputs, failure := d.translator.Translate(m)
-	for _, out := range outputs {
-		d.decodeEvent(nil, out.Payload)
-		if !out.HasOwnID {
-			d.results[len(d.results)-1].Event.ID = "" // A position cannot repeat, so deduplication need not spend memory on it.
+	outputs := d.translator.Translate(m)
+	for i := range outputs {
+		out := &outputs[i]
+		if out.Failure != nil {
+			*d.add() = Result{Reject: new(out.Failure.Reject)} // a copy, so that Raised can be freed
+			continue
 		}
+		d.decodeEvent(nil, out.Payload)
+		out.SetID(&d.results[len(d.results)-1].Event)
 	}
 	if len(outputs) == 0 {
-		result := d.add()
-		result.Event = event.Event{}
-		if failure != nil {
-			result.Reject = &failure.Reject
-		}
+		d.add().Event = event.Event{Mapped: true}
 	}
 	return d.results[start:]
 }

@@ -8,5 +8,5 @@
 //
 //   - The result depends only on the program and the message, because a replay after a crash and every replica must count the same.
 //     A program therefore cannot read the clock, and its limits count steps instead of time.
-//   - No error contains a value from a message, because messages contain what users wrote.
+//   - No error contains a value from a message, because messages contain what users wrote. The exception is [Failure.Raised].
 package mapping

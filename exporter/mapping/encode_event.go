@@ -1,8 +1,6 @@
 package mapping
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"slices"
 	"strconv"
 	"strings"
@@ -35,7 +33,7 @@ func newEncoder(typePrefix string) encoder {
 func (e *encoder) encode(fields map[string]any, m *stream.Message, index int) (out Output) {
 	start := len(e.text)
 	e.text = append(e.text, `{"specversion":"1.0","source":"`+source+`","id":`...)
-	e.appendID(fields, m, index)
+	out.localID = e.appendID(fields, m, index)
 	out.HasOwnID = !isAbsent(fields["id"])
 	e.appendType(fields["type"])
 	if value := fields["time"]; !isAbsent(value) {
@@ -49,8 +47,8 @@ func (e *encoder) encode(fields map[string]any, m *stream.Message, index int) (o
 	return out
 }
 
-// appendID appends an ID that is the same whenever the event is read.
-func (e *encoder) appendID(fields map[string]any, m *stream.Message, index int) {
+// appendID appends an ID that is the same whenever the event is read. If the program has set the field id, it returns the local ID.
+func (e *encoder) appendID(fields map[string]any, m *stream.Message, index int) (local string) {
 	own := fields["id"]
 	switch _, isScalar := scalarText(own); {
 	case isAbsent(own):
@@ -60,15 +58,18 @@ func (e *encoder) appendID(fields map[string]any, m *stream.Message, index int) 
 	case isScalar:
 		// A bot's own ID may be unique only within a chat and an event type.
 		start := len(e.text)
-		for _, name := range [...]string{"bot", "channel", "chat", "type", "id"} {
+		for _, name := range [...]string{"chat", "type", "id"} {
 			e.text = appendAsText(e.text, fields[name])
 		}
-		sum := sha256.Sum256(e.text[start:])
-		e.text = hex.AppendEncode(append(e.text[:start], '"'), sum[:16])
+		local = string(e.text[start:])
+		bot, _ := scalarText(fields["bot"])
+		channel, _ := scalarText(fields["channel"])
+		e.text = event.AppendMappedID(append(e.text[:start], '"'), bot, channel, local)
 		e.text = append(e.text, '"')
 	default:
 		e.text = appendUnchanged(e.text, own)
 	}
+	return local
 }
 
 func (e *encoder) appendType(value any) {
@@ -139,6 +140,9 @@ func (e *encoder) appendAgent(fields map[string]any) {
 
 // appendField appends a member to the current object, unless the value is absent.
 func (e *encoder) appendField(name string, value any) {
+	if name == "error" {
+		value = errorType(value)
+	}
 	if isAbsent(value) {
 		return
 	}

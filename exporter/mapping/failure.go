@@ -14,10 +14,12 @@ import (
 // FailedField is the value of event.Reject.Field if the program has failed.
 const FailedField = "mapping"
 
-// Failure says why a whole message was rejected. It contains no values from the message.
+// Failure says why a message, or an entry of a batch, was rejected. Only Raised can contain values from the message.
 type Failure struct {
 	event.Reject
 	Text string // a phrase that follows the field's name, or a sentence if there is no field
+	// Raised is the string or number that the program has passed to error. Only the check command may show it.
+	Raised string
 }
 
 func notJSON() *Failure {
@@ -36,7 +38,9 @@ func (p *Program) describe(err error, input any) *Failure {
 	}
 	if raised, ok := errors.AsType[gojq.ValueError](err); ok {
 		// Programs call error for the messages that they do not know.
-		return programFailure(event.UnknownType, "called error%s", p.ownWords(raised.Value()))
+		failure := programFailure(event.UnknownType, "called error%s", p.ownWords(raised.Value()))
+		failure.Raised, _ = scalarText(raised.Value())
+		return failure
 	}
 	text := withoutValues(err.Error())
 	if _, isArray := input.([]any); isArray && strings.HasSuffix(text, "object but got: array") {

@@ -13,6 +13,7 @@ type endOfResults struct{}
 type interpreter struct {
 	code    *gojq.Code
 	budget  budget
+	guard   entryGuard
 	inputs  inputIterator
 	results gojq.Iter // nil unless the loop is running
 }
@@ -30,11 +31,12 @@ func (it *inputIterator) Next() (any, bool) {
 	return it.values, true
 }
 
-func newInterpreter(p *Program) *interpreter {
+// newInterpreter modifies and compiles the syntax tree of a valid program.
+func newInterpreter(program *gojq.Query) *interpreter {
 	in := &interpreter{}
 	in.inputs.budget = &in.budget
-	program := mustParse(p.text)
-	options := in.budget.instrument(program)
+	options := in.guard.instrument(program)
+	options = append(options, in.budget.instrument(program)...)
 	options = append(options, gojq.WithIterFunction("_inputs", 0, 0, func(any, []any) gojq.Iter { return &in.inputs }))
 	loop := mustParse(inputLoop)
 	visit(loop, func(term *gojq.Term) {
@@ -63,6 +65,7 @@ func (in *interpreter) start(subject, header, input any) {
 	in.inputs.values = append(in.inputs.values[:0], subject, header, input, endOfResults{})
 	in.inputs.steps = in.budget.steps
 	in.budget.steps = baseSteps
+	in.guard.raised = nil
 	if in.results == nil {
 		in.results = in.code.RunWithContext(&in.budget, nil)
 	}

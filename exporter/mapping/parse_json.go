@@ -14,6 +14,7 @@ type jsonParser struct {
 	text    string
 	buffer  bytes.Buffer
 	decoder jsontext.Decoder
+	first   [1]any // saves an allocation for a message with one value
 
 	objects []map[string]any // small objects of earlier messages, for reuse
 	used    int              // how many of them the current message uses
@@ -33,6 +34,22 @@ func (p *jsonParser) reset(message []byte) {
 	p.text = string(message)
 	p.buffer = *bytes.NewBuffer(message) // The decoder reads a bytes.Buffer without copying it.
 	p.decoder.Reset(&p.buffer, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+}
+
+// values returns all values of a message, and reports whether the message is valid. It invalidates all earlier values.
+func (p *jsonParser) values(message []byte) ([]any, bool) {
+	p.reset(message)
+	list := p.first[:0]
+	for {
+		value, err := p.value()
+		if err != nil {
+			return nil, false
+		}
+		list = append(list, value)
+		if p.atEnd() {
+			return list, true
+		}
+	}
 }
 
 // atEnd reports whether the rest of the message is whitespace.

@@ -1,6 +1,7 @@
 package mapping
 
 import (
+	"bytes"
 	"cmp"
 	"maps"
 	"slices"
@@ -18,47 +19,66 @@ const (
 	maxOutputBytes = 16 << 20
 )
 
-// Output is an event that a program has yielded. It has not been validated.
+// Output is an event that a program has yielded, or a failure in its place. The event has not been validated.
 type Output struct {
-	Payload        []byte // a CloudEvent in structured mode
-	UnreadableTime bool   // the field time was left out, because it is not a time
-	HasOwnID       bool   // the program has set the field id
+	Failure        *Failure // if it is set, the other fields are zero
+	Payload        []byte   // a CloudEvent in structured mode
+	UnreadableTime bool     // the field time was left out, because it is not a time
+	HasOwnID       bool     // the program has set the field id
+	localID        string   // see event.AppendMappedID
+}
+
+// SetID gives the event that was decoded from the payload the ID by which it is deduplicated.
+func (out *Output) SetID(e *event.Event) {
+	switch {
+	case !out.HasOwnID:
+		e.ID = "" // A position cannot repeat, so deduplication need not spend memory on it.
+	case e.LacksBotOrChannel():
+		e.ID = out.localID
+	}
 }
 
 // Translator runs a program on messages. It is not safe for concurrent use.
 type Translator struct {
 	program *Program
 	jq      *interpreter
+	blind   *interpreter // runs the program without a body; created on first use
 	parser  jsonParser
 	encoder encoder
 	outputs []Output
 	start   int // where the events of the current message begin in encoder.text
+
+	subject, header any // the variables for the current message
 }
 
 // NewTranslator returns a Translator whose events have the type prefix of cfg.
 func NewTranslator(p *Program, cfg event.Config) *Translator {
-	return &Translator{program: p, jq: newInterpreter(p), encoder: newEncoder(cmp.Or(cfg.TypePrefix, event.DefaultTypePrefix))}
+	prefix := cmp.Or(cfg.TypePrefix, event.DefaultTypePrefix)
+	return &Translator{program: p, jq: newInterpreter(mustParse(p.text)), encoder: newEncoder(prefix)}
 }
 
 // Reset lets the Translator reuse the memory of all payloads that it has returned.
 func (t *Translator) Reset() { t.encoder.text = t.encoder.text[:0] }
 
-// Translate returns the events of a message, or a failure that applies to the whole message. The list is valid until the next call, and
-// its payloads until Reset. A tick yields no events.
-func (t *Translator) Translate(m *stream.Message) ([]Output, *Failure) {
-	if len(m.Data) == 0 && len(m.Header[event.TickHeader]) > 0 {
-		return nil, nil
+// Translate returns the events and failures of a message. The list is valid until the next call, and its payloads until Reset. A tick
+// yields nothing.
+func (t *Translator) Translate(m *stream.Message) []Output {
+	if isTick(m) {
+		return nil
 	}
 	t.outputs = t.outputs[:0]
 	t.start = len(t.encoder.text)
 	if failure := t.translate(m); failure != nil {
 		t.jq.stop()
 		t.encoder.text = t.encoder.text[:t.start]
-		return nil, failure
+		t.outputs = append(t.outputs[:0], Output{Failure: failure})
 	}
-	return t.outputs, nil
+	return t.outputs
 }
 
+func isTick(m *stream.Message) bool { return len(m.Data) == 0 && len(m.Header[event.TickHeader]) > 0 }
+
+// translate fills t.outputs. Like the methods that it calls, it returns only a failure that applies to the whole message.
 func (t *Translator) translate(m *stream.Message) (failure *Failure) {
 	defer func() {
 		// The stream would deliver the message again after a crash, so a bug in gojq could stop all counting.
@@ -66,31 +86,63 @@ func (t *Translator) translate(m *stream.Message) (failure *Failure) {
 			failure = programFailure(event.InvalidValue, "crashed the jq interpreter")
 		}
 	}()
-	var subject, header any
 	if t.program.calls[subjectVariable] {
-		subject = subjectTokens(m.Subject)
+		t.subject = subjectTokens(m.Subject)
 	}
 	if t.program.calls[headerVariable] {
-		header = headerValues(m.Header)
+		t.header = headerValues(m.Header)
 	}
 	t.jq.budget.steps = baseSteps + stepsPerByte*len(m.Data)
-	t.parser.reset(m.Data)
-	for {
-		input, err := t.parser.value()
-		if err != nil {
-			return notJSON()
+	inputs, isJSON := t.parser.values(m.Data)
+	switch {
+	case isJSON:
+		return t.run(m, inputs)
+	case m.Subject != "" && t.ignoresAnyBody():
+		return nil
+	case isJSONLines(m.Data):
+		return t.runOnLines(m)
+	}
+	return notJSON()
+}
+
+// ignoresAnyBody reports whether the subject and the headers alone make the program yield nothing.
+func (t *Translator) ignoresAnyBody() bool {
+	if t.blind == nil {
+		t.blind = newInterpreter(withUnknownBody(t.program))
+	}
+	defer t.blind.stop()
+	t.blind.budget.steps = baseSteps
+	t.blind.start(t.subject, t.header, unknownValue)
+	_, hasResult := t.blind.next()
+	return !hasResult
+}
+
+// runOnLines runs the program on the valid lines of a message, and adds a failure for each broken line.
+func (t *Translator) runOnLines(m *stream.Message) (failure *Failure) {
+	for line := range bytes.Lines(m.Data) {
+		if inputs, isJSON := t.parser.values(line); isJSON {
+			failure = t.run(m, inputs)
+		} else if !isBlank(line) {
+			failure = t.add(Output{Failure: notJSON()})
 		}
-		t.jq.start(subject, header, input)
+		if failure != nil {
+			return failure
+		}
+	}
+	return nil
+}
+
+func (t *Translator) run(m *stream.Message, inputs []any) *Failure {
+	for _, input := range inputs {
+		t.jq.start(t.subject, t.header, input)
 		if failure := t.collect(m, input); failure != nil {
 			return failure
 		}
-		if t.parser.atEnd() {
-			return nil
-		}
 	}
+	return nil
 }
 
-// collect encodes the results of the program for one input.
+// collect adds the results of the program for one input.
 func (t *Translator) collect(m *stream.Message, input any) *Failure {
 	for {
 		result, ok := t.jq.next()
@@ -98,18 +150,38 @@ func (t *Translator) collect(m *stream.Message, input any) *Failure {
 			return nil
 		}
 		if err, ok := result.(error); ok {
-			return t.program.describe(err, input)
+			t.jq.stop()
+			failure := t.program.describe(err, input)
+			if failure.Reason == event.TooLarge {
+				return failure
+			}
+			return t.add(Output{Failure: failure})
 		}
-		fields, ok := result.(map[string]any)
-		if !ok {
-			return programFailure(event.InvalidValue, "yielded a value of type %s, but each output must be an object; to ignore a message, "+
-				"yield empty", gojq.TypeOf(result))
-		}
-		t.outputs = append(t.outputs, t.encoder.encode(fields, m, len(t.outputs)))
-		if len(t.outputs) > maxEvents || len(t.encoder.text)-t.start > maxOutputBytes {
-			return programFailure(event.TooLarge, "yielded more than %d events or %d MiB for one message", maxEvents, maxOutputBytes>>20)
+		if failure := t.add(t.convert(m, result)); failure != nil {
+			return failure
 		}
 	}
+}
+
+// convert turns a value that the program has yielded into an output.
+func (t *Translator) convert(m *stream.Message, result any) Output {
+	fields, ok := result.(map[string]any)
+	if !ok {
+		return Output{Failure: programFailure(event.InvalidValue, "yielded a value of type %s, but each output must be an object; to ignore "+
+			"a message, yield empty", gojq.TypeOf(result))}
+	}
+	if err, ok := fields[errorKey].(error); ok {
+		return Output{Failure: t.program.describe(err, nil)}
+	}
+	return t.encoder.encode(fields, m, len(t.outputs))
+}
+
+func (t *Translator) add(out Output) *Failure {
+	t.outputs = append(t.outputs, out)
+	if len(t.outputs) > maxEvents || len(t.encoder.text)-t.start > maxOutputBytes {
+		return programFailure(event.TooLarge, "yielded more than %d events or %d MiB for one message", maxEvents, maxOutputBytes>>20)
+	}
+	return nil
 }
 
 func subjectTokens(subject string) []any {

@@ -67,12 +67,11 @@ func TestValuesAreConvertedOnlyIfTheirMeaningIsCertain(t *testing.T) {
 		`"type":"csat.submitted","score":"4,\"scale\":9"`:                   "invalid_value: data.score",
 		`"type":"feedback.given","message":1,"rating":1`:                    "invalid_value: data.rating",
 		llm + `"input_tokens":"12","cost":1e-3,"error":503`:                 llmData + `"input_tokens":12,"error":"503","cost":0.001}`,
-		llm + `"error":0`:                              "invalid_value: data.error",
-		llm + `"error":false`:                          "invalid_value: data.error",
-		llm + `"agent":{"id":7,"name":null}`:           llmData + `"agent":{"id":"7"}}`,
-		llm + `"agent.id":"a","agent.kind":"workflow"`: llmData + `"agent":{"id":"a","kind":"workflow"}}`,
-		llm + `"agent":{"id":null},"duration":1`:       llmData + `"duration":1}`,
-		llm + `"agent":"a","agent.id":"b"`:             "invalid_value: data.agent",
+		llm + `"error":"0"`:                                                             llmData + `"error":"0"}`,
+		llm + `"agent":{"id":7,"name":null}`:                                            llmData + `"agent":{"id":"7"}}`,
+		llm + `"agent.id":"a","agent.kind":"workflow"`:                                  llmData + `"agent":{"id":"a","kind":"workflow"}}`,
+		llm + `"agent":{"id":null},"duration":1`:                                        llmData + `"duration":1}`,
+		llm + `"agent":"a","agent.id":"b"`:                                              "invalid_value: data.agent",
 		`"type":"guardrail.checked","guardrail":"g","source":"input","result":"passed"`: `{"guardrail":"g","source":"input","result":"passed"}`,
 		`"type":"message.bot","id":["x"]`:                                               "invalid_value: id",
 		`"type":"typing"`:                                                               "unknown_type: type",
@@ -95,8 +94,7 @@ func TestTimes(t *testing.T) {
 	p := parseProgram(t, chat+`{type: "message.user", time: .}`)
 	read := func(value string) (event.Event, bool) {
 		m := &stream.Message{Data: []byte(value)}
-		outputs, failure := NewTranslator(p, event.Config{}).Translate(m)
-		require.Nil(t, failure, value)
+		outputs := NewTranslator(p, event.Config{}).Translate(m)
 		result := NewDecoder(p, event.Config{}).Decode(m)[0]
 		require.Nil(t, result.Reject, value)
 		return result.Event, outputs[0].UnreadableTime
@@ -138,7 +136,7 @@ func TestMessagesWithSeveralValuesOrNone(t *testing.T) {
 		`{"m":NaN}`:                  "malformed",
 		``:                           "malformed",
 		strings.Repeat("[", 100_000): "malformed",
-		`{"m":1} 2`:                  "invalid_value: mapping",
+		`{"m":1} 2`:                  `{"message":"1"} invalid_value: mapping`,
 	} {
 		assert.Equal(t, want, describeResults(decode(t, program, message)), "%.50s", message)
 	}
@@ -193,10 +191,13 @@ func TestFailuresNameTheCauseButNoValues(t *testing.T) {
 		`(.text * 1e5) as $a | range(99) | {$a}`: "too_large: yielded more than 10000 events or 16 MiB for one message",
 	} {
 		translator := NewTranslator(parseProgram(t, program), event.Config{})
-		outputs, failure := translator.Translate(&stream.Message{Data: []byte(message)})
+		outputs := translator.Translate(&stream.Message{Data: []byte(message)})
+		require.Len(t, outputs, 1, program)
+		failure := outputs[0].Failure
 		require.NotNil(t, failure, program)
 		assert.Equal(t, want, fmt.Sprintf("%s: %s", failure.Reason, failure.Text), program)
-		assert.Empty(t, outputs, program)
+		inLoop := NewTranslator(parseProgram(t, ".[] | "+program), event.Config{})
+		assert.Equal(t, outputs, inLoop.Translate(&stream.Message{Data: []byte("[" + message + "]")}), "in a batch: %s", program)
 		assert.Empty(t, translator.encoder.text, program)
 	}
 }
@@ -225,7 +226,7 @@ func TestProgramsBehaveAsInJQ(t *testing.T) {
 		query, err := gojq.Parse(program)
 		require.NoError(t, err)
 		want, _ := query.Run(nil).Next()
-		jq := newInterpreter(parseProgram(t, program))
+		jq := newInterpreter(mustParse(program))
 		jq.budget.steps = baseSteps
 		jq.start(nil, nil, nil)
 		got, _ := jq.next()
@@ -242,10 +243,7 @@ func TestResultsAndStepsDoNotDependOnEarlierMessages(t *testing.T) {
 	for _, text := range slices.Repeat(messages, 3) {
 		m := &stream.Message{Data: []byte(text)}
 		fresh := NewTranslator(p, event.Config{})
-		want, wantFailure := fresh.Translate(m)
-		got, failure := used.Translate(m)
-		assert.Equal(t, want, got, text)
-		assert.Equal(t, wantFailure, failure, text)
+		assert.Equal(t, fresh.Translate(m), used.Translate(m), text)
 		assert.Equal(t, fresh.jq.budget.steps, used.jq.budget.steps, text)
 	}
 }
@@ -274,9 +272,9 @@ func FuzzTranslate(f *testing.F) {
 	translator := NewTranslator(parseProgram(f, "."), event.Config{})
 	f.Fuzz(func(t *testing.T, message []byte) {
 		translator.Reset()
-		outputs, _ := translator.Translate(&stream.Message{Data: message})
+		outputs := translator.Translate(&stream.Message{Subject: "a", Data: message})
 		for _, out := range outputs {
-			require.True(t, json.Valid(out.Payload), "%s", out.Payload)
+			require.True(t, out.Failure != nil || json.Valid(out.Payload), "%s", out.Payload)
 		}
 
 		// The parser must agree with encoding/json, although it reuses its objects.

@@ -60,15 +60,17 @@ func newMappingTrial(p *mapping.Program, cfg event.Config) *mappingTrial {
 func (c *checker) checkForeign(where position, m *stream.Message) {
 	t := c.trial
 	t.translator.Reset()
-	outputs, failure := t.translator.Translate(m)
-	failed := failure != nil
-	if failure != nil {
-		finding := lint.Finding{Reason: failure.Reason, Field: failure.Field, Text: failure.Text}
-		c.checkEvent(where, eventfile.Message{Stored: m.Time}, &event.Event{}, []lint.Finding{finding})
-	}
+	outputs := t.translator.Translate(m)
+	failed := false
 	var newest int64
 	hasIDs := false
 	for _, out := range outputs {
+		if failure := out.Failure; failure != nil {
+			finding := lint.Finding{Reason: failure.Reason, Field: failure.Field, Text: failure.Text}
+			c.checkEvent(where, eventfile.Message{Stored: m.Time}, &event.Event{}, []lint.Finding{finding})
+			failed = true
+			continue
+		}
 		e, findings := c.Message(where.String(), nil, out.Payload)
 		for i := range findings {
 			findings[i].Field = strings.TrimPrefix(findings[i].Field, "data.")

@@ -107,6 +107,9 @@ func (in *Events) readStream(ctx context.Context, set *collectors.Set, o ReadOpt
 		return ReadResult{}, err
 	}
 	defer disconnect()
+	if in.Config.Mapping != nil && len(o.Ranges) > 0 {
+		o.ChatHistory = in.Config.KPIs.Session.OriginRetention()
+	}
 	counted, err := count.Stream(ctx, in.Config, set, source, in.Log.Logger, o.StreamOptions)
 	read := ReadResult{Until: counted.Opened, Expired: counted.Expired, StreamSize: max(all.Load(), o.Extent.Messages)}
 	read.Traces = counted.Traces

@@ -99,7 +99,7 @@ func newSupportBroker(b *testing.B, n int, withEvents bool) supportBroker {
 		publish("support.chat", m.Data)
 		if withEvents {
 			translator.Reset()
-			outputs, _ := translator.Translate(&m)
+			outputs := translator.Translate(&m)
 			publish("bot.events.shop.web", outputs[0].Payload)
 		}
 	}

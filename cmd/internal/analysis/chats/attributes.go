@@ -14,9 +14,7 @@ import (
 
 // addAttributes records the user and the dimension values of an event.
 func (r *Reader) addAttributes(c *Record, f *session.Fact) {
-	if f.User != "" && !lint.IsSharedUserID(f.User) {
-		c.User = maphash.Comparable(r.seed, [3]string{f.Bot, f.Channel, f.User})
-	}
+	c.User = cmp.Or(r.userOf(f), c.User)
 	r.addSegment(c, f)
 	showsHandover := f.FirstRequest || f.Kind == event.MessageOperator
 	if c.BeforeHandover == 0 && showsHandover {
@@ -43,6 +41,19 @@ func (r *Reader) addAttributes(c *Record, f *session.Fact) {
 	if r.Turns {
 		c.addToTurn(f.Kind, topic, agent, used)
 	}
+}
+
+// userOf returns a hash of the user that an event has named or inherited. It returns 0 if there is none, or only a placeholder.
+func (r *Reader) userOf(f *session.Fact) uint64 {
+	switch {
+	case f.User != "" && lint.IsSharedUserID(f.User):
+		r.placeholders[f.UserKey] = true
+	case f.Mapped && !r.placeholders[f.UserKey]:
+		return f.UserKey[0]
+	case f.User != "":
+		return maphash.Comparable(r.seed, [3]string{f.Bot, f.Channel, f.User})
+	}
+	return 0
 }
 
 func (c *Record) addToTurn(kind event.Kind, topic, agent uint32, used [3]uint32) {

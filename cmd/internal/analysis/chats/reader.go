@@ -56,6 +56,8 @@ type Reader struct {
 	ids    map[DimensionValue]uint32
 	names  map[string]string
 
+	placeholders map[[2]uint64]bool // the keys of user IDs such as "anonymous", which later events inherit without their text
+
 	waits waits
 	// waitsByHour is indexed by the local hour of the request, because a service desk may be closed or busy at the same time every day.
 	waitsByHour [24]waits
@@ -73,7 +75,7 @@ func New(cfg collectors.Config, o Options) (*Reader, *collectors.Set) {
 	r := &Reader{
 		Options: o, Values: make([]DimensionValue, 1), set: collectors.New(cfg), seed: maphash.MakeSeed(),
 		open: map[uint32]*Record{}, latest: map[uint64]*Record{}, ids: map[DimensionValue]uint32{}, names: map[string]string{},
-		zone: cmp.Or(cfg.Session.Location, time.UTC),
+		zone: cmp.Or(cfg.Session.Location, time.UTC), placeholders: map[[2]uint64]bool{},
 	}
 	r.set.StopBaselines()
 	r.set.OnFact(r.observe)

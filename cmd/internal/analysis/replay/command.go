@@ -109,6 +109,9 @@ func (f periodFilter) Apply(stored int64, e *event.Event, reject *event.Reject) 
 	at := time.Unix(0, stored)
 	isTooLate := !f.span.To.IsZero() && !at.Before(f.span.To)
 	if at.Before(f.span.From) || isTooLate {
+		if reject == nil {
+			f.set.Inherit(stored, e)
+		}
 		return collectors.Ignored
 	}
 	return f.set.Apply(stored, e, reject)

@@ -78,7 +78,7 @@ func historySource(ctx context.Context, in *input.Events, storagePath string, o 
 		in.Log.Info(skipped, "reason", "the stream is more precise or more complete for this period")
 		return nil
 	}
-	if streamErr == nil && extent.Messages > 0 {
+	if streamErr == nil && extent.Messages > 0 && in.Config.Mapping == nil {
 		o.Traces = latestTraces(ctx, in, extent)
 	}
 	return source

@@ -61,12 +61,15 @@ func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, ord
 		if !isIgnored {
 			result.Messages++
 		}
+		if set.Apply(stored, e, reject) == collectors.Rejected && reject == nil {
+			reject = e.Incomplete()
+			result.Dated.add(stored, reject)
+		}
 		if reject != nil {
 			result.Rejected[reject.Reason]++
 		} else {
 			applied.observe(stored, e)
 		}
-		set.Apply(stored, e, reject)
 	}
 	var clock eventfile.Clock
 	decode := func(f func(*eventfile.Decoded) error) error {
@@ -84,6 +87,7 @@ func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, ord
 		})
 	} else {
 		sorter := eventSorter{cfg: cfg.Events}
+		sorter.cfg.Mapped = cfg.Mapping != nil
 		order, err = applySorted(ctx, &sorter, decode, result.Dated, apply)
 		result.TempFileErr = sorter.tempFileErr
 	}

@@ -35,6 +35,9 @@ type StreamOptions struct {
 	// Until and MaxMessages must not be set. Chats that cross the edge of a range are incomplete, so
 	// the caller must read a margin around the periods that it analyzes.
 	Ranges []timetext.TimeRange
+	// ChatHistory is how far before each of the Ranges to look for the chats that its events inherit from. Those
+	// messages are read only if an event needs to inherit, and are not counted. It requires Ranges.
+	ChatHistory time.Duration
 }
 
 // StreamResult describes the stream that Stream has read.
@@ -115,6 +118,9 @@ type streamReader struct {
 
 	segments   []segment // the Ranges that remain to be read
 	streamLast uint64    // sequence number of the stream's last message when the Ranges were located
+
+	chatsRead   uint64 // sequence number up to which the Set needs no earlier chats
+	onlyInherit bool   // see readWithEarlierChats
 }
 
 // begin records the state of the stream when it is first opened.
@@ -165,10 +171,12 @@ func (s *streamReader) applyMessages(ctx context.Context, info stream.Info) erro
 			if m.Seq > s.last {
 				return nil
 			}
-			s.countLost(m.Seq-s.position.Seq-1, info)
-			if !m.Skip {
-				s.apply(m)
+			results := s.decode(m)
+			if s.ChatHistory > 0 && m.Seq > s.chatsRead && mustInherit(results) {
+				return errNeedsEarlierChats
 			}
+			s.countLost(m.Seq-s.position.Seq-1, info)
+			s.apply(m, results)
 			s.position.Applied = stream.NewApplied(m, s.position.Count+1)
 			if !s.Until.IsZero() && time.Unix(0, s.set.Clock()).After(s.Until) {
 				return nil
@@ -184,13 +192,28 @@ func (s *streamReader) applyMessages(ctx context.Context, info stream.Info) erro
 	return nil
 }
 
-// apply applies the events of a message.
-func (s *streamReader) apply(m *stream.Message) {
+func (s *streamReader) decode(m *stream.Message) []mapping.Result {
+	if m.Skip {
+		return nil
+	}
 	s.decoder.Reset()
-	results := s.decoder.Decode(m)
+	return s.decoder.Decode(m)
+}
+
+// apply applies the events of a message.
+func (s *streamReader) apply(m *stream.Message, results []mapping.Result) {
 	for i := range results {
 		r := &results[i]
+		if s.onlyInherit {
+			if r.Reject == nil {
+				s.set.Inherit(m.Time, &r.Event)
+			}
+			continue
+		}
 		s.set.Apply(m.Time, &r.Event, r.Reject)
+		if r.Reject == nil {
+			r.Reject = r.Event.Incomplete()
+		}
 		if r.Reject != nil {
 			s.result.Dated.add(s.set.Clock(), r.Reject)
 		} else {
@@ -202,7 +225,7 @@ func (s *streamReader) apply(m *stream.Message) {
 // countLost counts n messages that were deleted before they could be read. It counts nothing if a
 // subject filter is in use, because the missing sequence numbers may belong to other subjects.
 func (s *streamReader) countLost(n uint64, info stream.Info) {
-	if n > 0 && len(info.Subjects) == 0 {
+	if n > 0 && len(info.Subjects) == 0 && !s.onlyInherit {
 		s.set.AddLost(n)
 	}
 }

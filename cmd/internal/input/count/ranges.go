@@ -15,6 +15,7 @@ import (
 type segment struct {
 	timetext.TimeRange
 	after, last uint64
+	chatsAfter  uint64 // like after, but including StreamOptions.ChatHistory
 }
 
 // readRanges applies the messages in s.Ranges. After an error, it continues where it has stopped.
@@ -33,7 +34,7 @@ func (s *streamReader) readRanges(ctx context.Context) error {
 		}
 		s.last = part.last
 		if s.position.Seq < s.last {
-			if err := s.readSegment(ctx); err != nil {
+			if err := s.readWithEarlierChats(ctx, part); err != nil {
 				return err
 			}
 		}
@@ -62,6 +63,9 @@ func (s *streamReader) locateRanges(ctx context.Context) error {
 		part.after, err = seeker.SeqBefore(ctx, r.From)
 		if err == nil && !r.To.IsZero() {
 			part.last, err = seeker.SeqBefore(ctx, r.To)
+		}
+		if err == nil && s.ChatHistory > 0 {
+			part.chatsAfter, err = seeker.SeqBefore(ctx, r.From.Add(-s.ChatHistory))
 		}
 		if err != nil {
 			return err

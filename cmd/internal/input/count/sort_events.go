@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
-	"strconv"
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/spool"
@@ -27,24 +26,30 @@ type eventSorter struct {
 	tempFileErr error // why events had to be sorted in memory; set by each
 }
 
-// The first byte of a record is the reason of a rejection, or validEvent.
-const validEvent = 0
+// The first byte of a record is the reason of a rejection, or one of these values.
+const (
+	validEvent     = 0
+	ignoredMessage = math.MaxUint8
+)
 
 func (s *eventSorter) add(stored int64, e *event.Event, reject *event.Reject) error {
-	if reject == nil && e.IsTick() {
-		return nil // Ticks cannot be encoded, and only a copy of a stream needs them.
-	}
-	if reject != nil {
+	switch {
+	case reject != nil:
 		s.record = binary.AppendUvarint(append(s.record[:0], byte(reject.Reason), byte(reject.Kind)), reject.ReceiverRejected)
 		if e != nil { // These fields show who sent the message.
 			s.record = append(s.record, strings.Join([]string{e.Source, e.Version, e.Bot}, "\x00")...)
 		}
-	} else {
+	case e.IsTick() && e.Mapped:
+		s.record = append(s.record[:0], ignoredMessage)
+	case e.IsTick():
+		return nil // Ticks cannot be encoded, and only a copy of a stream needs them.
+	default:
 		s.order.observe(stored, e)
-		if e.ID == "" { // A mapping needs no IDs, but an encoded event does.
-			e.ID = strconv.Itoa(s.sorter.Len())
-		}
-		s.record = e.AppendJSON(append(s.record[:0], validEvent), s.cfg.TypePrefix)
+		// The ID is stored apart, because the decoder would refuse the ID of a mapped event if it is empty or long.
+		s.record = binary.AppendUvarint(append(s.record[:0], validEvent), uint64(len(e.ID)))
+		s.record = append(s.record, e.ID...)
+		e.ID = "-"
+		s.record = e.AppendJSON(s.record, s.cfg.TypePrefix)
 	}
 	return s.sorter.Add(spool.Key{stored, int64(s.sorter.Len())}, s.record)
 }
@@ -65,16 +70,24 @@ func (s *eventSorter) each(ctx context.Context, apply applyFunc) error {
 	decoder := event.NewDecoder(s.cfg)
 	var e event.Event
 	return sorter.Each(func(k spool.Key, record []byte) error {
-		if record[0] != validEvent {
+		switch record[0] {
+		case validEvent:
+			length, size := binary.Uvarint(record[1:])
+			rest := record[1+size:]
+			if err := decoder.Decode(nil, rest[length:], &e); err != nil {
+				return fmt.Errorf("BUG: a valid event became invalid while it was sorted: %w", err)
+			}
+			e.ID = string(rest[:length])
+			apply(k[0], &e, nil)
+		case ignoredMessage:
+			e = event.Event{Mapped: true}
+			apply(k[0], &e, nil)
+		default:
 			n, size := binary.Uvarint(record[2:])
 			source, rest, _ := strings.Cut(string(record[2+size:]), "\x00")
 			version, bot, _ := strings.Cut(rest, "\x00")
 			e = event.Event{Source: source, Version: version, Bot: bot}
 			apply(k[0], &e, &event.Reject{Reason: event.Reason(record[0]), Kind: event.Kind(record[1]), ReceiverRejected: n})
-		} else if err := decoder.Decode(nil, record[1:], &e); err != nil {
-			return fmt.Errorf("BUG: a valid event became invalid while it was sorted: %w", err)
-		} else {
-			apply(k[0], &e, nil)
 		}
 		return ctx.Err()
 	})

@@ -48,9 +48,10 @@ func DecodeMapped(in io.Reader, d *mapping.Decoder, clock *Clock, f func(*Decode
 			next = Decoded{HasStoredTime: m.Time != 0, Event: results[i].Event, Reject: results[i].Reject}
 			isIgnored := next.Reject == nil && next.Event.IsTick()
 			if isIgnored && !next.HasStoredTime {
-				continue // Without a time, the message cannot advance the clock.
+				next.Stored = clock.last // The warnings about times must not count the message.
+			} else {
+				next.Stored = clock.Stored(Message{Stored: m.Time}, &next.Event, next.Reject)
 			}
-			next.Stored = clock.Stored(Message{Stored: m.Time}, &next.Event, next.Reject)
 			if err := f(&next); err != nil {
 				return err
 			}

@@ -30,6 +30,18 @@ func (l *LRU[V]) Get(k uint64) (v V, at int64, ok bool) {
 	return r.val, r.at, true
 }
 
+// Edit returns the value of k for writing, without touching it. k must be present.
+func (l *LRU[V]) Edit(k uint64) *V { return &l.keyed.Edit(l.keyed.Get(k)).val }
+
+// Keys yields all keys, oldest first.
+func (l *LRU[V]) Keys(yield func(uint64) bool) {
+	for i := l.oldest; i != 0; i = l.keyed.At(i).newer {
+		if !yield(l.keyed.Key(i)) {
+			return
+		}
+	}
+}
+
 // Touch marks k as most recently used at the given time, and returns a pointer to its value. The
 // last argument is an expiry cutoff: if k is new, or was last touched at or before the cutoff, its
 // value is reset to zero. The pointer is valid until the next call.
@@ -78,8 +90,12 @@ func (l *LRU[V]) Delete(k uint64) {
 	}
 }
 
-// DropOldest removes the least recently used value. The table must not be empty.
-func (l *LRU[V]) DropOldest() { l.remove(l.oldest) }
+// DropOldest removes the least recently used value, and returns it. The table must not be empty.
+func (l *LRU[V]) DropOldest() V {
+	v := l.keyed.At(l.oldest).val
+	l.remove(l.oldest)
+	return v
+}
 
 func (l *LRU[V]) remove(i uint32) {
 	l.unlink(i)

@@ -53,6 +53,15 @@ func (r *Recent) find(k Key) (i uint32, ok bool) {
 
 func (r *Recent) nextSlot(i uint32) uint32 { return (i + 1) & uint32(len(r.slots)-1) }
 
+// Has reports whether k is present.
+func (r *Recent) Has(k Key) bool {
+	if r.Len() == 0 {
+		return false
+	}
+	_, ok := r.find(k)
+	return ok
+}
+
 // Add inserts k and reports whether it was new. An existing key keeps its original time.
 func (r *Recent) Add(k Key, at int64) bool {
 	if 2*r.Len() >= len(r.slots) {

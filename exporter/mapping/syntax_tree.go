@@ -33,3 +33,17 @@ func visit[T any](query *gojq.Query, f func(*T)) {
 	}
 	walk(reflect.ValueOf(query))
 }
+
+func call(name string, args ...*gojq.Query) *gojq.Query {
+	return &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeFunc, Func: &gojq.Func{Name: name, Args: args}}}
+}
+
+func pipe(left, right *gojq.Query) *gojq.Query {
+	return &gojq.Query{Left: left, Op: gojq.OpPipe, Right: right}
+}
+
+// prepend replaces a term with (first | term).
+func prepend(t *gojq.Term, first *gojq.Query) {
+	original := *t
+	*t = gojq.Term{Type: gojq.TermTypeQuery, Query: pipe(first, &gojq.Query{Term: &original})}
+}

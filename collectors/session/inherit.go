@@ -1,0 +1,137 @@
+package session
+
+import (
+	"slices"
+	"unique"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
+)
+
+// Inherit gives a mapped event the bot, the channel and the required user that it lacks, and remembers its chat for later events. The
+// values come from the latest chat that has the event's chat ID and does not contradict the event. If there is no such chat, the event
+// stays incomplete. The argument now is the stream time.
+//
+// The origins track for themselves whether a chat is open, because the caller may go on to count only some of the events.
+func (t *State) Inherit(e *event.Event, now int64) {
+	if e.Chat == "" {
+		return
+	}
+	id := t.hash.hash('o', e.Chat).Hi
+	list := slices.DeleteFunc(t.origins.get(id), func(o origin) bool {
+		// A takeover request can have kept the chat open for longer.
+		return now-o.closes >= int64(t.cfg.OperatorTimeout+t.cfg.FeedbackWindow)
+	})
+	i := slices.IndexFunc(list, func(o origin) bool { return o.names.Value().fit(e) })
+	if i < 0 {
+		created, ok := t.newOrigin(e)
+		if !ok {
+			return
+		}
+		i = len(list)
+		list = append(list, created)
+	}
+	o := &list[i]
+	if e.Bot == "" && o.overlaps {
+		e.Ambiguous = slices.ContainsFunc(list, func(other origin) bool { return other.bot() != o.bot() && other.names.Value().fit(e) })
+	}
+	if e.LacksBotOrChannel() {
+		e.Inherit(o.bot(), o.names.Value().channel)
+	}
+	t.inheritUser(e, o, now)
+	if e.Kind.Has(event.OpensChat) {
+		makeLatest(list, i, now)
+		o = &list[0]
+	}
+	o.closes = t.closingTime(e, o, now)
+	t.origins.put(id, list, now, t.cfg.MaxMessages)
+}
+
+// newOrigin returns the origin of a chat that the table lacks. Such a chat can still be open, if it began before an upgrade or if the
+// table is full.
+func (t *State) newOrigin(e *event.Event) (origin, bool) {
+	if !e.LacksBotOrChannel() {
+		names := pairNames{e.Bot, e.Channel}
+		o := origin{names: unique.Make(names)}
+		if c := t.openChat(names, e.Chat); c != nil {
+			o.user = c.user
+		}
+		return o, true
+	}
+	var o origin
+	var latest *chat
+	for pair := range t.pairs.Len() {
+		bot, channel := t.pairs.Labels(metric.Pair(pair))
+		names := pairNames{bot, channel}
+		c := t.openChat(names, e.Chat)
+		if c == nil || !names.fit(e) {
+			continue
+		}
+		if latest == nil || c.touched > latest.touched {
+			latest = c
+			o = origin{names: unique.Make(names), user: c.user, closes: t.chats.due(c)}
+		}
+	}
+	return o, latest != nil
+}
+
+// openChat returns an open chat, or nil.
+func (t *State) openChat(names pairNames, id string) *chat {
+	i := t.chats.Get(t.hash.hash('c', names.bot, names.channel, id).Hi)
+	if i == 0 {
+		return nil
+	}
+	return t.chats.At(i)
+}
+
+// inheritUser sets e.UserKey, and updates the user of the event's chat.
+func (t *State) inheritUser(e *event.Event, o *origin, now int64) {
+	if e.LacksUser() {
+		e.UserKey = [2]uint64{o.user.Hi, o.user.Lo}
+	}
+	if e.User == "" {
+		return
+	}
+	user := t.userKey(e)
+	e.UserKey = [2]uint64{user.Hi, user.Lo}
+	if o.user == (table.Key{}) {
+		o.user = user
+	}
+	// As in an open chat, the user changes only through an event that is counted as part of the chat.
+	isInChat := e.Kind.Has(event.OpensChat) || o.isOpen(now) && !e.Kind.Has(event.Standalone)
+	if user != o.user && isInChat && !t.dedup.known.Has(t.eventKey(e)) {
+		o.user = user
+	}
+}
+
+// makeLatest moves chat i to the front of the chats that share its ID.
+func makeLatest(list []origin, i int, now int64) {
+	o := list[i]
+	if !o.isOpen(now) {
+		o.overlaps = false
+	}
+	for k := range list {
+		if other := &list[k]; other.isOpen(now) && other.bot() != o.bot() {
+			other.overlaps = true
+			o.overlaps = true
+		}
+	}
+	copy(list[1:], list[:i])
+	list[0] = o
+}
+
+// closingTime returns the value of o.closes after an event.
+func (t *State) closingTime(e *event.Event, o *origin, now int64) int64 {
+	switch {
+	case e.Kind == event.ChatEnded:
+		return now
+	case !e.Kind.Has(event.KeepsChatOpen):
+		return max(o.closes, now)
+	}
+	timeout := t.chats.timeouts[t.chats.classOf(e.Channel)]
+	if e.Kind == event.HandoverRequested && e.Via == event.ViaTakeover {
+		timeout = max(timeout, t.cfg.OperatorTimeout)
+	}
+	return max(o.closes, now+int64(timeout))
+}
