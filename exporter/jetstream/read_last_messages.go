@@ -9,7 +9,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// ReadLast calls f for the last n messages of a stream. Ticks are passed to f too, but do not count
+// ReadLast calls f for the last n messages on the subjects in o. Ticks are passed to f too, but do not count
 // toward n. It then keeps calling f for new messages, like tail -f, for the duration given by the
 // follow argument. During that time it retries after errors, and fails only if the stream is still
 // unavailable at the end.

@@ -3,40 +3,34 @@ package jetstream
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// seqBeforeLast returns the sequence number after which the last n messages of the stream follow, not
-// counting ticks. After a quiet night, the last messages would otherwise be nothing but ticks.
+// seqBeforeLast returns the sequence number after which the last n wanted messages of the stream follow. The last messages of the
+// whole stream may be nothing but ticks after a quiet night, or may belong to other applications.
 func (s *Source) seqBeforeLast(ctx context.Context, info stream.Info, n uint64) (uint64, error) {
 	stored := info.Last - min(info.Last, max(info.First, 1)-1)
 	if n == 0 || n >= stored {
 		return info.Last - min(info.Last, n), nil
 	}
 	for window := n; ; window = min(4*window, stored) {
-		ticks, err := s.ticksAfter(ctx, info.Last-window, info.Last)
-		if err != nil {
+		wanted, err := s.lastWanted(ctx, info.Last-window, info.Last, n)
+		switch {
+		case err != nil:
 			return 0, err
+		case uint64(len(wanted)) == n:
+			return wanted[0] - 1, nil
+		case window == stored:
+			return info.Last - stored, nil
 		}
-		if window < stored && window < n+uint64(len(ticks)) {
-			continue
-		}
-		before := info.Last - n
-		for _, seq := range slices.Backward(ticks) {
-			if seq > before && before > 0 {
-				before--
-			}
-		}
-		return before, nil
 	}
 }
 
-// ticksAfter returns the sequence numbers of the ticks that follow the message after, up to the
-// message last.
-func (s *Source) ticksAfter(ctx context.Context, after, last uint64) (ticks []uint64, err error) {
+// lastWanted returns the sequence numbers of the last n messages that match the subjects and are not ticks. It considers the messages
+// that follow the message after, up to the message last.
+func (s *Source) lastWanted(ctx context.Context, after, last, n uint64) (wanted []uint64, err error) {
 	info, err := s.Open(ctx, stream.Position{Applied: stream.Applied{Seq: after}})
 	if err != nil {
 		return nil, err
@@ -46,20 +40,24 @@ func (s *Source) ticksAfter(ctx context.Context, after, last uint64) (ticks []ui
 		b, err := s.Next(batchCtx)
 		cancel()
 		if errors.Is(err, context.DeadlineExceeded) {
-			return ticks, ctx.Err() // the remaining messages were deleted
+			return wanted, ctx.Err() // the remaining messages were deleted
 		}
 		if err != nil {
 			return nil, err
 		}
 		for _, m := range b.Messages {
 			if m.Seq > last {
-				return ticks, nil
+				return wanted, nil
 			}
-			if _, isTick := m.Header[event.TickHeader]; isTick && len(m.Data) == 0 {
-				ticks = append(ticks, m.Seq)
+			isTick := len(m.Header[event.TickHeader]) > 0 && len(m.Data) == 0
+			if !isTick && !m.Skip {
+				wanted = append(wanted, m.Seq)
+			}
+			if uint64(len(wanted)) > n {
+				wanted = wanted[1:]
 			}
 		}
 		left = b.Pending
 	}
-	return ticks, nil
+	return wanted, nil
 }

@@ -46,7 +46,26 @@ func TestOnlyEmptyMessagesWithTheHeaderAreTicks(t *testing.T) {
 		m.Subject = subject
 		require.NoError(t, errorOf(api(t, nc).PublishMsg(t.Context(), m)))
 	}
-	ticks, err := newSource(t, nc).ticksAfter(t.Context(), 1, 5)
+	wanted, err := newSource(t, nc).lastWanted(t.Context(), 1, 5, 10)
 	require.NoError(t, err)
-	require.Equal(t, []uint64{2, 5}, ticks)
+	require.Equal(t, []uint64{3, 4}, wanted)
+}
+
+func TestOtherSubjectsDoNotDisplaceTheLastMessages(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t))
+	create(t, nc)
+	for i := range 60 {
+		to := "bot.events.other"
+		if i%20 == 0 {
+			to = "bot.events.wanted"
+		}
+		require.NoError(t, errorOf(api(t, nc).Publish(t.Context(), to, []byte("x"))))
+	}
+	options := Options{Stream: streamName, Subjects: []string{"bot.events.wanted"}}
+	for n, want := range map[uint64][]uint64{1: {41}, 2: {21, 41}, 3: {1, 21, 41}, 10: {1, 21, 41}} {
+		var read []uint64
+		require.NoError(t, ReadLast(t.Context(), nc, options, n, 0, func(m stream.Message) { read = append(read, m.Seq) }))
+		require.Equal(t, want, read, "the last %d messages", n)
+	}
 }
