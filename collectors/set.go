@@ -216,6 +216,9 @@ func (s *Set) OnClock(f func(next int64)) { s.onClock = f }
 // must not retain its argument, which is reused.
 func (s *Set) OnFact(f func(*session.Fact)) { s.onFact = f }
 
+// LastFact returns the fact of the event that [Set.Apply] has just counted. It is valid until the next message.
+func (s *Set) LastFact() *session.Fact { return s.sessions.LastFact() }
+
 // Provisional calls [session.State.Provisional]. Only the function that was registered with OnFact may call it.
 func (s *Set) Provisional(f *session.Fact) (session.Chat, bool) { return s.sessions.Provisional(f) }
 

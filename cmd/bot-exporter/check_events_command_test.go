@@ -44,7 +44,7 @@ func TestCheckFindsNoProblemsInSimulatedEvents(t *testing.T) {
 	_, text, _ := runCommand(t, "", "simulate", "--output=-", "--events=20000", "--start=2026-03-02T08:00:00Z")
 	code, out, _ := runCommand(t, text, "check", "--explain", "-")
 	require.Equal(t, 0, code)
-	require.True(t, strings.HasSuffix(out, "No problems found.\nThe events provide data for all dashboard panels.\n"), out[len(out)-2000:])
+	require.Regexp(t, `The events provide data for all dashboard panels.\n(.* idle timeout .*\n)+No problems found.\n$`, out[len(out)-4000:])
 }
 
 // repeatedMistakes returns 20 duplicate events and 20 events of an unknown type.

@@ -98,7 +98,7 @@ func TestWarningsOfSeparateReceiversReachTheExporterAndCheck(t *testing.T) {
 	code, out, totals := runCommand(t, "", "check", "--nats", "--nats.url="+url)
 	require.Zero(t, code)
 	require.Contains(t, out, warning)
-	require.Regexp(t, `^Traces of service shop:\n(  .*\n)+Some panels will lack data.* message.user, .*\n$`, out)
+	require.Regexp(t, `^Traces of service shop:\n(  .*\n)+Some panels will lack data.* message.user, .*\nshop .* idle timeout 30m\n$`, out)
 	require.Equal(t, "4 events, 0 rejected, 0 hints, 1 warning about traces\n", totals)
 
 	send(standby, tracedTurn(3, "session.id", "secret-chat", "user.id", "secret-user"))

@@ -161,7 +161,8 @@ var fields = [...]Field{
 	{In: "data", Name: "bot", Type: TypeName, on: allKinds, required: allKinds, text: func(e *Event) *string { return &e.Bot },
 		Doc: "ID of the bot"},
 	{In: "data", Name: "channel", Type: TypeName, on: allKinds, required: allKinds, text: func(e *Event) *string { return &e.Channel },
-		Doc: "Channel on which the chat takes place. You can use any name, such as `web`, `whatsapp` or `voice`"},
+		Doc: "Channel on which the chat takes place. You can use any name, but the name selects the idle timeout, which by default is " +
+			"24 hours for messengers such as `whatsapp`, 2 hours for `voice`, and 30 minutes for `web` and unknown names"},
 	{In: "data", Name: "chat", Type: TypeName, on: allKinds, required: allKinds &^ kindSetOf(KindsWithRole(Standalone)...),
 		text: func(e *Event) *string { return &e.Chat },
 		Doc:  "ID of the chat. Use the same ID for all events of a conversation"},

@@ -144,6 +144,9 @@ func (t *State) Duplicate(e *event.Event) bool {
 
 func (t *State) eventKey(e *event.Event) table.Key { return t.hash.hash('e', e.Source, e.ID) }
 
+// LastFact returns the result of the last call to [State.Apply]. It is valid until the next message.
+func (t *State) LastFact() *Fact { return &t.fact }
+
 func (t *State) reset(e *event.Event) *Fact {
 	f := &t.fact
 	*f = Fact{Event: e, Clock: t.clock, Closed: f.Closed[:0], Days: f.Days[:0], Visits: f.Visits[:0], BadRatings: f.BadRatings[:0]}

@@ -15,7 +15,7 @@ export interface Agent {
 export interface Common {
   /** ID of the bot. */
   bot: string;
-  /** Channel on which the chat takes place. You can use any name, such as `web`, `whatsapp` or `voice`. */
+  /** Channel on which the chat takes place. You can use any name, but the name selects the idle timeout, which by default is 24 hours for messengers such as `whatsapp`, 2 hours for `voice`, and 30 minutes for `web` and unknown names. */
   channel: string;
   /** The user's device type, such as `mobile`. If absent, it is derived from `user_agent`. If both are absent, the last reported device is used. */
   device?: string | undefined;

@@ -217,6 +217,7 @@ func (e *Engine) applyEvent(m *stream.Message, result *mapping.Result) collector
 		return disposition
 	}
 	e.mistakes.Observe(&result.Event, result.Misnamed, m.Time, &e.active.KPIs.Session)
+	e.mistakes.Chats.Observe(e.set.LastFact())
 	if mistakes.IsChatEvent(&result.Event) {
 		e.traceSummaries.AddChatEvent(result.Event.Bot)
 	}

@@ -15,7 +15,7 @@ func (e *Engine) BotProblems() map[string][]string {
 	return e.mistakes.ByBot(e.set.Clock())
 }
 
-// EventMistakes returns a warning for each likely mistake in the events of the last hour, such as a
+// EventMistakes returns a warning for each likely mistake in recent events, such as a
 // placeholder in place of a user ID. The warnings contain no IDs and no message text.
 func (e *Engine) EventMistakes() []string {
 	e.mu.Lock()

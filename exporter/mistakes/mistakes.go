@@ -11,11 +11,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/bounded"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/sharedid"
 )
 
 // Detector examines events and keeps the warnings about them. It is not safe for concurrent use.
 type Detector struct {
+	Chats chatsample.Sample // the caller adds the counted events; its problems are of the kind EventFields
+
 	log      *slog.Logger
 	warnings warningTable
 

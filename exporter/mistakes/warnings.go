@@ -7,6 +7,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/exporter/bounded"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/sharedid"
 )
 
@@ -71,12 +72,23 @@ func (t *warningTable) raise(kind Kind, key warningKey, stored int64) *warning {
 // setText gives the warning a text that does not change.
 func (w *warning) setText(text string) { w.text = func() string { return text } }
 
+// chatProblems judges the chats of the last day, because an hour has too few handovers and ratings.
+func (d *Detector) chatProblems(kind Kind, now int64) []chatsample.Problem {
+	if kind != EventFields {
+		return nil
+	}
+	return d.Chats.Problems(now - int64(24*time.Hour))
+}
+
 // Warnings returns the current warnings of a kind, in alphabetical order. They contain no IDs and no message text.
 func (d *Detector) Warnings(kind Kind, now int64) (texts []string) {
 	for _, w := range d.warnings[kind].All() {
 		if !w.expired(now) {
 			texts = append(texts, w.text())
 		}
+	}
+	for _, p := range d.chatProblems(kind, now) {
+		texts = append(texts, "In events from bot "+p.Bot+", "+p.Text+".")
 	}
 	slices.Sort(texts)
 	return texts
@@ -88,6 +100,9 @@ func (d *Detector) Bots(kind Kind, now int64) (bots []string) {
 		if key.bot != "" && !w.expired(now) {
 			bots = append(bots, key.bot)
 		}
+	}
+	for _, p := range d.chatProblems(kind, now) {
+		bots = append(bots, p.Bot)
 	}
 	slices.Sort(bots)
 	return slices.Compact(bots)

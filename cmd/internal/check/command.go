@@ -60,11 +60,10 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			"otherwise.",
 		Formats: []string{"text", "json"},
 	})
-	live := cmd.Flag("nats", "Read events from the stream instead of a file. Also list the dashboard panels that would stay empty "+
-		"because event types or fields are missing.").
-		Bool()
-	last := cmd.Flag("last", "Number of messages to read from the end of the stream, not counting ticks. Applies only with --nats.").
-		Default("1000").Uint64()
+	live := cmd.Flag("nats", "Read events from the stream instead of a file. Also show the counts of each bot and channel, and "+
+		"likely mistakes.").Bool()
+	last := cmd.Flag("last", "Number of messages to read from the end of the stream, not counting ticks or other subjects. Applies "+
+		"only with --nats.").Default("1000").Uint64()
 	follow := cmd.Flag("follow", "How long to keep reading new messages, such as 5m. Requires --nats.").Default("0s").Duration()
 	strict := cmd.Flag("strict", "Also exit with 1 on hints about misspelled or misplaced fields, repeated event IDs, IDs such as null "+
 		"or {{id}}, and implausible durations, token counts, errors or environments. Other hints never make the command fail.").Bool()
@@ -163,7 +162,6 @@ type checker struct {
 	traces       traces.Explainer      // settings for a file of traces
 	services     []tracesummary.Report // what was found in the traces of each service
 	tracedEvents bool                  // the stream has events that a receiver derived from traces
-	directEvents bool                  // the input has valid events that were not derived from traces
 }
 
 // run calls check, and writes its findings and the summary to w. JSON output is a complete document even if the check fails.
@@ -310,9 +308,6 @@ func (c *checker) checkEvent(where position, m eventfile.Message, e *event.Event
 	if c.seen != nil && reject == nil {
 		c.seen.Add(e)
 		c.seen.AddExplicitDefaults(e, m.Payload)
-		if !e.IsTick() && !strings.HasPrefix(e.Source, mistakes.TraceSourcePrefix) {
-			c.directEvents = true
-		}
 	}
 	stored := c.clock.Stored(m, e, reject)
 	if reject == nil {

@@ -162,12 +162,12 @@ func TestMissingEventsAreListedWithTheirPanels(t *testing.T) {
 	}
 	c.printEmptyPanels(nil)
 	c.printEmptyPanels(needs)
-	c.printTypesMissingFromTraces(needs)
+	c.printMissingTypes(needs)
 	require.Equal(t, `The events provide data for all dashboard panels.
 These event types or fields are missing, so some panels will lack data (listed as dashboard: panels):
   no custom, needed by A: a, b, c, d; B: a, b, c and 2 more
   no event with data.device or data.user_agent, needed by C: f
-Some panels will lack data, because the traces have not provided these event types: custom. To list the panels and the missing fields, add --explain.
+Some panels will lack data, because the input lacks custom. To list the panels and the missing fields, add --explain.
 `, out.String())
 }
 

@@ -173,12 +173,11 @@ func (c *checker) summaryJSON(failure error) summaryJSON {
 		if c.explainEach {
 			c.json.addEffects(position{}, ends)
 		}
-		s.Outcomes, s.Problems = c.explainer.Summary()
+		s.Outcomes, s.Problems = c.results()
 	}
 	s.Problems = append(s.Problems, c.clock.Warnings()...)
 	if t := c.trial; t != nil {
 		s.Mapping = &mappingJSON{t.messages, t.types, t.sortedSubjects()}
-		s.Problems = append(s.Problems, t.mistakes.warnings()...)
 	}
 	for i := range c.services {
 		r := &c.services[i]

@@ -165,9 +165,6 @@ func (c *checker) printTrial() {
 	c.printSubjects("These messages yielded nothing, so they are ignored:", func(s *subjectTally) (int, position) {
 		return s.Ignored, s.firstIgnored
 	})
-	for _, text := range t.mistakes.warnings() {
-		c.printLine("Possible problem: %s.", text)
-	}
 }
 
 // printSubjects lists the subjects for which the function pick returns a count above 0.

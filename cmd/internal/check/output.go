@@ -113,8 +113,7 @@ func (c *checker) printTotals(w io.Writer) {
 	fmt.Fprintln(w, totals)
 }
 
-// printSummary prints what was found in traces, how the chats ended, the likely mistakes, and the
-// dashboard panels that would stay empty.
+// printSummary prints what was found in the input. The counts and the likely mistakes come last, where a terminal shows them.
 func (c *checker) printSummary() {
 	for _, pattern := range c.truncated {
 		c.printLine("%s not shown: %s", cli.Plural(c.patternCounts[pattern]-maxListed, "similar line"), pattern)
@@ -126,29 +125,38 @@ func (c *checker) printSummary() {
 		}
 	}
 	c.printServices()
-	if c.explainer != nil {
-		c.printMistakes()
+	if c.trial != nil {
+		c.printTrial()
 	}
 	switch {
 	case c.table != nil:
 		c.printMissingColumns()
 	case c.seen == nil || c.events <= c.rejected:
-	case c.directEvents || c.explainEach:
+	case c.explainEach:
 		c.printEmptyPanels(c.seen.Missing())
 	default:
-		c.printTypesMissingFromTraces(c.seen.Missing())
+		c.printMissingTypes(c.seen.Missing())
 	}
-	if c.trial != nil {
-		c.printTrial()
+	if c.explainer != nil {
+		c.printResults()
 	}
 }
 
-// printMistakes prints the likely mistakes. With --explain, it also prints how the chats ended.
-func (c *checker) printMistakes() {
-	counts, mistakes := c.explainer.Summary()
-	if !c.explainEach {
-		counts = nil
+// results returns the counts of each bot and channel, and the likely mistakes.
+func (c *checker) results() (counts, mistakes []string) {
+	counts, mistakes = c.explainer.Summary()
+	if c.trial == nil {
+		return counts, mistakes
 	}
+	for i, text := range mistakes {
+		mistakes[i] = strings.ReplaceAll(text, " data.", " ")
+	}
+	return counts, append(mistakes, c.trial.mistakes.warnings()...)
+}
+
+// printResults prints the counts of each bot and channel, and the likely mistakes.
+func (c *checker) printResults() {
+	counts, mistakes := c.results()
 	if text := c.clock.OrderWarning(); text != "" && c.explainEach {
 		mistakes = append(mistakes, text)
 	}
@@ -164,22 +172,23 @@ func (c *checker) printMistakes() {
 	for _, text := range mistakes {
 		c.printLine("Possible problem: %s.", text)
 	}
-	if len(counts) > 0 && len(mistakes) == 0 && c.traceWarnings() == 0 {
+	if len(counts) > 0 && len(mistakes)+c.rejected+c.hints+c.traceWarnings() == 0 {
 		fmt.Fprintln(c.out, "No problems found.")
 	}
 }
 
-// printTypesMissingFromTraces replaces printEmptyPanels if all events were derived from traces. The
-// full list would bury the summaries of the traces, and traces cannot provide most of its entries.
-func (c *checker) printTypesMissingFromTraces(missing []emptypanels.Need) {
+// printMissingTypes is the short form of printEmptyPanels, whose list would bury the problems.
+func (c *checker) printMissingTypes(missing []emptypanels.Need) {
 	var kinds []string
 	for _, n := range missing {
 		if n.Field == "" {
 			kinds = append(kinds, n.Kind)
 		}
 	}
-	c.printLine("Some panels will lack data, because the traces have not provided these event types: %s. To list the panels and the "+
-		"missing fields, add --explain.", strings.Join(kinds, ", "))
+	if len(missing) > 0 {
+		c.printLine("Some panels will lack data, because the input lacks %s. To list the panels and the missing fields, add --explain.",
+			cmp.Or(strings.Join(kinds, ", "), "optional fields"))
+	}
 }
 
 // printEmptyPanels lists the missing event types and fields, with the dashboard panels that need

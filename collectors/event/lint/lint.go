@@ -91,10 +91,10 @@ func (x *Linter) Message(location string, header map[string][]string, payload []
 		x.seen[e.MessageID()] = firstSeen{location, e.Kind, e.Time}
 	case ok && (previous.kind != e.Kind || previous.time != e.Time):
 		hints = append(hints, Finding{Field: "id", Text: fmt.Sprintf("and source are the same as in %s, but the type or time differs, "+
-			"so only one of the two events is counted; give each event a unique id", previous.location), Strict: true})
+			"so only one of the two events is counted within dedup.window; give each event a unique id", previous.location), Strict: true})
 	case ok:
 		hints = append(hints, Finding{Field: "id", Text: fmt.Sprintf("and source are the same as in %s, so this event is a duplicate "+
-			"and is counted only once", previous.location), Strict: true})
+			"and is ignored if it arrives within dedup.window", previous.location), Strict: true})
 	}
 	return e, hints
 }

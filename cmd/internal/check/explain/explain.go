@@ -15,6 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 )
 
 // Line describes one event, or the closing of one chat.
@@ -40,11 +41,13 @@ func chatOf(e *event.Event) Chat {
 // Explainer applies messages and describes their effects. It is not safe for concurrent use.
 type Explainer struct {
 	set      *collectors.Set
-	maxIdle  time.Duration        // longest time that a chat can stay open without events
-	open     map[uint32]*openChat // keyed by session number
-	closed   map[string]bool      // names of the chats that have been closed before
-	raters   map[string]string    // user who gave the last feedback or CSAT rating, keyed by chat and message
-	allStats []*channelStats      // one per bot and channel, in order of first appearance
+	maxIdle  time.Duration             // longest time that a chat can stay open without events
+	open     map[uint32]*openChat      // keyed by session number
+	closed   map[string]session.Reason // why each chat was last closed, by its name
+	raters   map[string]string         // user who gave the last feedback or CSAT rating, keyed by chat and message
+	allStats []*channelStats           // one per bot and channel, in order of first appearance
+	sample   chatsample.Sample
+	timeouts func(channel string) session.Timeouts
 	lines    []Line
 	atEnd    bool
 	table    bool // the events come from a table of messages
@@ -64,8 +67,8 @@ type openChat struct {
 // New returns an Explainer with empty state.
 func New(cfg collectors.Config) *Explainer {
 	s := cfg.Session
-	ex := &Explainer{set: collectors.New(cfg), open: map[uint32]*openChat{}, closed: map[string]bool{}, raters: map[string]string{},
-		maxIdle: max(s.IdleTimeout, s.OperatorTimeout)}
+	ex := &Explainer{set: collectors.New(cfg), open: map[uint32]*openChat{}, closed: map[string]session.Reason{},
+		raters: map[string]string{}, maxIdle: max(s.IdleTimeout, s.OperatorTimeout), timeouts: s.TimeoutsByChannel()}
 	for _, timeout := range s.IdleTimeouts {
 		ex.maxIdle = max(ex.maxIdle, timeout)
 	}
@@ -150,6 +153,9 @@ func (ex *Explainer) describe(f *session.Fact) {
 	parts.user(f, ex.table)
 	parts.time(f)
 	ex.statsFor(f.Event).addEvent(f)
+	if !ex.table { // The advice is about events.
+		ex.sample.Observe(f)
+	}
 	for i := range f.Closed {
 		if ended := &f.Closed[i]; ended.Session == f.Session {
 			ex.closeChat(ended)
@@ -169,7 +175,7 @@ func (ex *Explainer) describeSession(f *session.Fact, parts *phrases) {
 		switch {
 		case f.Kind.Has(event.OpensChat):
 			parts.add("arrived just after its chat ended, so it is counted without reopening the chat")
-		case ex.closed[chatName(f.Event)]:
+		case ex.closed[chatName(f.Event)] != 0:
 			parts.add("chat has already ended")
 		default:
 			parts.add("no open chat has this ID")
@@ -181,7 +187,7 @@ func (ex *Explainer) describeSession(f *session.Fact, parts *phrases) {
 		c = &openChat{name: chatOf(f.Event), stats: ex.statsFor(f.Event)}
 		ex.open[f.Session] = c
 		switch {
-		case ex.closed[c.name.String()]:
+		case ex.closed[c.name.String()] != 0:
 			parts.add("new chat opened with the ID of an earlier chat")
 		case f.Initiator != session.NotStarted:
 			parts.add("chat opened")
@@ -190,6 +196,9 @@ func (ex *Explainer) describeSession(f *session.Fact, parts *phrases) {
 		}
 	} else if f.Initiator != session.NotStarted {
 		parts.add("chat is now counted because the user acted")
+	}
+	if f.Initiator != session.NotStarted && ex.closed[c.name.String()] == session.ReasonIdle {
+		c.stats.resumed++
 	}
 	if f.ProactiveResult == session.Replied {
 		parts.add("user replied to the proactive message")
@@ -213,7 +222,7 @@ func (ex *Explainer) describeSession(f *session.Fact, parts *phrases) {
 func (ex *Explainer) closeChat(ended *session.Chat) *openChat {
 	c := ex.open[ended.Session]
 	delete(ex.open, ended.Session)
-	ex.closed[c.name.String()] = true
+	ex.closed[c.name.String()] = ended.Reason
 	c.stats.addChat(c, ended)
 	return c
 }

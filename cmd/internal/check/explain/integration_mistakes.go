@@ -7,20 +7,25 @@ import (
 	"strings"
 	"time"
 
+	"github.com/prometheus/common/model"
+
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 )
 
 // channelStats summarizes the events of one bot on one channel.
 type channelStats struct {
 	bot, channel string
+	idleTimeout  time.Duration
 
 	events, ignored, duplicates int
 	traced, directMessages      int // events that were derived from traces, and messages that were not
 	userMessages, replies       int
 	requests, accepted          int // handover requests and acceptances
+	answered, ratings           int // requests that a human agent accepted, and rated messages and chats
 	// messages counts the messages from users, bots and human agents. reusedIDs counts the messages
 	// that repeat an earlier message ID although a different sender wrote last.
 	messages, reusedIDs int
@@ -34,6 +39,7 @@ type channelStats struct {
 	segmentChanges      int            // events that name another segment than their chat has
 
 	chats       int // closed chats that a user started
+	resumed     int // user-started chats with the ID of a chat that had timed out
 	anonymous   int // user-started chats without a known user
 	clickOnly   int // user-started chats in which the user clicked a quick reply but sent no message
 	botOnly     int // closed chats that no user started, excluding proactive chats
@@ -82,7 +88,7 @@ func (ex *Explainer) statsFor(e *event.Event) *channelStats {
 			return s
 		}
 	}
-	s := &channelStats{bot: strings.Clone(e.Bot), channel: strings.Clone(e.Channel)}
+	s := &channelStats{bot: strings.Clone(e.Bot), channel: strings.Clone(e.Channel), idleTimeout: ex.timeouts(e.Channel).Idle}
 	ex.allStats = append(ex.allStats, s)
 	return s
 }
@@ -119,6 +125,12 @@ func (s *channelStats) addEvent(f *session.Fact) {
 	}
 	if f.IsFirstAnswer {
 		s.replies++
+	}
+	if f.Accepted {
+		s.answered++
+	}
+	if f.FirstRating || f.FirstCSAT {
+		s.ratings++
 	}
 	if f.NewUser {
 		s.users++
@@ -173,9 +185,9 @@ const maxCoincidences = 3
 // score. With fewer ratings, the top score may be missing by chance.
 const minCSATRatings = 20
 
-// checks detect likely mistakes in a bot's integration. Each returns a warning, or "" if it finds
-// no problem.
-var checks = []func(*channelStats) string{
+// incompleteChatChecks detect chats that lack events. They see one channel at a time, so their advice is wrong if the events are
+// merely in another chat.
+var incompleteChatChecks = []func(*channelStats) string{
 	func(s *channelStats) string {
 		return warnIf(s.userMessages > 0 && s.replies == 0,
 			"found %s but no bot responses; send a message.bot event for each response, with the same data.chat as the user's message",
@@ -186,10 +198,6 @@ var checks = []func(*channelStats) string{
 			"all %d chats have bot activity but no user activity; send a message.user event for each user message", s.botOnly)
 	},
 	func(s *channelStats) string {
-		return warnIf(s.clickOnly > 0, "%d of %s ended as unengaged because quick reply clicks had no message.user event; for each "+
-			"such click, also send message.user with data.input set to button", s.clickOnly, cli.Plural(s.chats, "chat"))
-	},
-	func(s *channelStats) string {
 		return warnIf(s.anonymous*10 > s.chats, "no user ID in %d of %s; set data.user", s.anonymous, cli.Plural(s.chats, "chat"))
 	},
 	func(s *channelStats) string {
@@ -197,12 +205,21 @@ var checks = []func(*channelStats) string{
 			"all %d chats have only one event; use the same data.chat for all events of a chat", s.singleEvent)
 	},
 	func(s *channelStats) string {
-		return warnIf(s.users == 1 && s.chats > maxCoincidences,
-			"all %d chats have the same user; set data.user to the ID of the person who is chatting", s.chats)
-	},
-	func(s *channelStats) string {
 		return warnIf(s.accepted > 0 && s.requests == 0, "found %s but no handover requests; send handover.requested when the user "+
 			"asks for a human agent", cli.Plural(s.accepted, "accepted handover"))
+	},
+}
+
+// checks detect likely mistakes in a bot's integration. Each returns a warning, or "" if it finds
+// no problem.
+var checks = []func(*channelStats) string{
+	func(s *channelStats) string {
+		return warnIf(s.clickOnly > 0, "%d of %s ended as unengaged because quick reply clicks had no message.user event; for each "+
+			"such click, also send message.user with data.input set to button", s.clickOnly, cli.Plural(s.chats, "chat"))
+	},
+	func(s *channelStats) string {
+		return warnIf(s.users == 1 && s.chats > maxCoincidences,
+			"all %d chats have the same user; set data.user to the ID of the person who is chatting", s.chats)
 	},
 	func(s *channelStats) string {
 		return warnIf(s.reusedIDs > maxCoincidences && s.reusedIDs*4 > s.messages,
@@ -272,22 +289,22 @@ func warnIf(condition bool, format string, args ...any) string {
 	return fmt.Sprintf(format, args...)
 }
 
-// Summary returns one line per bot and channel with its chat outcomes, and one line per likely
+// Summary returns one line per bot and channel with its counts, and one line per likely
 // mistake. It counts only closed chats, so call End first.
 func (ex *Explainer) Summary() (counts, warnings []string) {
-	applicable := checks
-	if ex.table {
-		applicable = tableChecks
+	problems := ex.sample.Problems(0)
+	for _, p := range problems {
+		warnings = append(warnings, p.Bot+": "+p.Text)
 	}
 	for _, s := range ex.allStats {
 		name := s.bot + " " + s.channel
-		text := name + ": " + cli.Plural(s.chats, "user-started chat")
-		for o, n := range s.outcomes {
-			if n > 0 {
-				text += fmt.Sprintf(", %d %s", n, session.Outcome(o))
-			}
+		counts = append(counts, name+": "+s.describeCounts())
+		applicable := slices.Concat(incompleteChatChecks, checks)
+		if ex.table {
+			applicable = tableChecks
+		} else if slices.ContainsFunc(problems, func(p chatsample.Problem) bool { return p.Splits(s.bot, s.channel) }) {
+			applicable = checks
 		}
-		counts = append(counts, text)
 		for _, check := range applicable {
 			if d := check(s); d != "" {
 				warnings = append(warnings, name+": "+d)
@@ -295,4 +312,21 @@ func (ex *Explainer) Summary() (counts, warnings []string) {
 		}
 	}
 	return counts, warnings
+}
+
+func (s *channelStats) describeCounts() string {
+	text := cli.Plural(s.chats, "user-started chat")
+	for o, n := range s.outcomes {
+		if n > 0 {
+			text += fmt.Sprintf(", %d %s", n, session.Outcome(o))
+		}
+	}
+	text += fmt.Sprintf("; %s, %s (%d accepted), %s; idle timeout %s", cli.Plural(s.users, "user"),
+		cli.Plural(s.requests, "handover request"), s.answered, cli.Plural(s.ratings, "rating"), model.Duration(s.idleTimeout))
+	mayBeMessenger := s.idleTimeout < time.Hour && s.channel != "web"
+	if s.resumed > 0 && mayBeMessenger {
+		text += fmt.Sprintf(", after which %s continued and counted again (for a longer timeout, use a messenger's name such as whatsapp "+
+			"as the channel, or set chats.idle_timeouts)", cli.Plural(s.resumed, "chat"))
+	}
+	return text
 }

@@ -1,0 +1,179 @@
+package chatsample
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+// Fewer suspicious chats than these are put down to chance, or to a developer's experiments.
+const (
+	minSplitChats  = 2
+	minChats       = 3
+	minSharedChats = 5 // chats that one user ID shares with other users
+)
+
+// Problem describes a result that cannot be right.
+type Problem struct {
+	Bot  string
+	Text string // one sentence without the final period; contains no IDs
+
+	split [2]pair
+}
+
+// Splits reports whether the problem leaves the chats of a bot and channel incomplete.
+func (p Problem) Splits(bot, channel string) bool {
+	return slices.Contains(p.split[:], pair{bot, channel})
+}
+
+// Problems judges the chats that have had an event since a stream time, in Unix nanoseconds.
+func (s *Sample) Problems(since int64) []Problem {
+	bots := tallies[string, botTally]{}
+	splits := splitTally{own: tallies[pair, kindCounts]{}, links: tallies[[2]pair, link]{}}
+	for id, c := range s.chats {
+		if c.latest < since {
+			continue
+		}
+		splits.add(c.parts[:c.size])
+		for _, p := range c.parts[:c.size] {
+			bot := bots.of(p.pair.Value().bot)
+			bot.addKinds(&c, p.kinds)
+			bot.addHandover(&c, p)
+			bot.addUsers(uint32(id), p)
+		}
+	}
+	list := splits.problems()
+	for name, bot := range bots {
+		for _, text := range bot.problems(s.IsBrief()) {
+			list = append(list, Problem{Bot: name, Text: text})
+		}
+	}
+	slices.SortFunc(list, func(a, b Problem) int { return cmp.Or(cmp.Compare(a.Bot, b.Bot), cmp.Compare(a.Text, b.Text)) })
+	return list
+}
+
+// tallies is a map that creates its values on first use.
+type tallies[K comparable, V any] map[K]*V
+
+func (t tallies[K, V]) of(key K) *V {
+	if t[key] == nil {
+		t[key] = new(V)
+	}
+	return t[key]
+}
+
+// kindCounts counts the chats that have each kind of event.
+type kindCounts [32]int
+
+func (c *kindCounts) add(kinds kindSet) {
+	for k := range c {
+		c[k] += int(kinds >> k & 1)
+	}
+}
+
+// kindsWhere lists the names of the event kinds that meet a condition.
+func kindsWhere(condition func(event.Kind) bool) string {
+	var names []string
+	for _, k := range event.Kinds() {
+		if condition(k) {
+			names = append(names, k.String())
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+// botTally counts the sampled chats of one bot.
+type botTally struct {
+	matched, unmatched kindCounts // chats whose ID does or does not occur in a user's events
+
+	answered, tooLate, unrequested int // chats with a human agent
+
+	withUser, wrongUser int
+	shared              map[uint32]int // for each user, the chats that also have another user
+	mostShared          int
+}
+
+// kinds returns the kinds of events in all parts of a chat.
+func (c *chat) kinds() (all kindSet) {
+	for _, p := range c.parts {
+		all |= p.kinds
+	}
+	return all
+}
+
+func (t *botTally) addKinds(c *chat, kinds kindSet) {
+	if c.kinds()&byUser != 0 {
+		t.matched.add(kinds)
+	} else if !c.early {
+		t.unmatched.add(kinds)
+	}
+}
+
+func (t *botTally) addHandover(c *chat, p part) {
+	switch {
+	case p.kinds&byAgent == 0:
+	case p.answered:
+		t.answered++
+	case p.kinds.has(event.HandoverRequested):
+		t.tooLate++
+	case !p.agentFirst && !c.kinds().has(event.HandoverRequested):
+		t.unrequested++
+	}
+}
+
+// addUsers looks for a second user who is not a person. Logins and group chats also have several users, but those users act
+// themselves, and differ from chat to chat.
+func (t *botTally) addUsers(chatID uint32, p part) {
+	if p.firstUser == 0 {
+		return
+	}
+	t.withUser++
+	neverActs := p.secondUser == 0 && p.otherUser != 0 && p.otherUser != p.firstUser
+	if neverActs || p.secondUser == chatID {
+		t.wrongUser++
+	}
+	if p.secondUser == 0 {
+		return
+	}
+	if t.shared == nil {
+		t.shared = map[uint32]int{}
+	}
+	t.shared[p.firstUser]++
+	t.shared[p.secondUser]++
+	t.mostShared = max(t.mostShared, t.shared[p.firstUser], t.shared[p.secondUser])
+}
+
+func (t *botTally) problems(isBrief bool) (texts []string) {
+	warnIf := func(condition bool, format string, args ...any) {
+		if condition {
+			texts = append(texts, fmt.Sprintf(format, args...))
+		}
+	}
+	withAgent := t.answered + t.tooLate + t.unrequested
+	warnIf(t.tooLate >= minChats && t.tooLate > t.answered, "in %d of %d chats with a human agent, the acceptance found no waiting chat, "+
+		"so the handover counts as missed; do not send chat.ended when the bot hands over, and if agents take longer than "+
+		"chats.operator_timeout, set data.via to ticket", t.tooLate, withAgent)
+	// Agents also step in unasked now and then, and a short input may have only such chats.
+	isFrequent := t.unrequested >= 3*minChats || t.unrequested >= minChats && 10*t.unrequested >= t.withUser
+	lacksRequests := t.unrequested > 4*t.matched[event.HandoverRequested]
+	warnIf(isFrequent && lacksRequests, "%d of %d chats with a human agent have no handover request, so they "+
+		"are missing from the handover rate; send handover.requested when the user asks for a human agent, or else just before the "+
+		"agent's event", t.unrequested, withAgent)
+
+	strays := kindsWhere(func(k event.Kind) bool { return byAgent.has(k) && t.unmatched[k] >= minChats && t.matched[k] == 0 })
+	requests := t.matched[event.HandoverRequested] + t.unmatched[event.HandoverRequested]
+	startsMidChat := isBrief && (t.unmatched[event.MessageBot] > 0 || requests < minChats)
+	hasUsers := t.matched[event.MessageUser] >= minChats
+	warnIf(strays != "" && hasUsers && !startsMidChat, "the chat IDs in %s never match a user's chat, so acceptances find "+
+		"no waiting chat; unless those chats began before the first message read, use the same data.chat as in the user's messages", strays)
+
+	const userAdvice = "set data.user only to the ID of the person who is chatting, and leave it out of the events that lack that ID"
+	warnIf(t.wrongUser >= minChats && 10*t.wrongUser >= t.withUser, "%d of %d chats have a second user who is probably the bot, a human "+
+		"agent, a constant or the chat's ID, so users are miscounted; "+userAdvice, t.wrongUser, t.withUser)
+	warnIf(t.mostShared >= minSharedChats && 2*t.mostShared > t.withUser, "the same user takes part in %d of %d chats beside another user, "+
+		"and is probably the bot or a constant; send the bot's messages as message.bot, "+userAdvice, t.mostShared, t.withUser)
+	return texts
+}

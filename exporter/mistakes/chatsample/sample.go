@@ -1,0 +1,155 @@
+// Package chatsample finds results that cannot be right although every event is valid, such as a chat whose questions and answers
+// are on different channels. The check command and the status page both use it.
+//
+// Observing an event only sets a few bits. Chats are judged on demand, because a later event often explains an earlier event.
+package chatsample
+
+import (
+	"cmp"
+	"maps"
+	"time"
+	"unique"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
+)
+
+const (
+	maxChats  = 4096
+	maxParts  = 3                         // further parts of a chat are not examined
+	retention = int64(7 * 24 * time.Hour) // how long a full sample keeps an idle chat, because surveys come days later
+)
+
+// Sample records what happened in a bounded sample of the chats. It keeps only hashes of IDs. The zero value is ready to use.
+type Sample struct {
+	chats  map[uint64]chat // keyed by the hash of the chat ID
+	mask   uint64          // a chat is sampled if its hash has none of these bits, so the sample sees all of a chat's events or none
+	shrunk int64           // when the sample was last full
+	opened bool            // a user has opened a chat
+
+	first, last int64 // stream times of the observed events
+}
+
+// IsBrief reports whether the events cover so little time that all handovers and ratings may belong to older chats.
+func (s *Sample) IsBrief() bool { return s.last-s.first < int64(time.Hour) }
+
+// chat describes the events that have one chat ID.
+type chat struct {
+	parts  [maxParts]part
+	size   uint8
+	early  bool  // the chat appeared before any user opened a chat, so the input probably lacks its beginning
+	latest int64 // stream time of the last event
+}
+
+// part describes the events of a chat that have the same bot and channel.
+type part struct {
+	pair  unique.Handle[pair]
+	kinds kindSet
+
+	firstUser, secondUser uint32 // hashes of the user IDs in the user's own actions
+	otherUser             uint32 // hash of a user ID in any other event, unless it is firstUser
+
+	agentFirst bool // a human agent appeared before the bot, so the request may be older than the input
+	answered   bool // a human agent ended a wait, or nobody waited because the request was a ticket
+	deliberate bool // a proactive message or a transfer explains why the chat has several parts
+}
+
+type pair struct{ bot, channel string }
+
+type kindSet uint32
+
+func (s kindSet) has(k event.Kind) bool { return s&(1<<k) != 0 }
+
+// Sets of event kinds.
+const (
+	byUser  kindSet = 1<<event.ChatStarted | 1<<event.MessageUser | 1<<event.ElementClicked
+	byAgent kindSet = 1<<event.HandoverAccepted | 1<<event.MessageOperator
+)
+
+// Observe records a counted event. It allocates only while the sample grows, and does not retain its argument.
+func (s *Sample) Observe(f *session.Fact) {
+	if f.Kind.Has(event.Standalone) { // A shared service may report its calls under its own name.
+		return
+	}
+	s.first = cmp.Or(s.first, f.Clock)
+	s.last = f.Clock
+	s.opened = s.opened || byUser.has(f.Kind)
+	id, c, ok := s.find(f.Chat, f.Clock)
+	if !ok {
+		return
+	}
+	if p := c.partFor(pair{f.Bot, f.Channel}); p != nil {
+		p.add(f)
+	}
+	s.chats[id] = c
+}
+
+// find returns a copy of a chat and its key, or false if the chat is not sampled.
+func (s *Sample) find(chatID string, now int64) (id uint64, c chat, ok bool) {
+	trafficFell := s.mask != 0 && now-s.shrunk > 4*retention
+	if s.chats == nil || trafficFell {
+		s.chats = map[uint64]chat{}
+		s.mask = 0
+	}
+	if len(s.chats) >= maxChats {
+		s.shrink(now)
+	}
+	id = xxhash.Sum64String(chatID)
+	if id&s.mask != 0 {
+		return 0, c, false
+	}
+	c, exists := s.chats[id]
+	if !exists {
+		c.early = !s.opened
+	}
+	c.latest = now
+	return id, c, true
+}
+
+// shrink drops the old chats, and halves the sampled share if that frees too little room.
+func (s *Sample) shrink(now int64) {
+	s.shrunk = now
+	maps.DeleteFunc(s.chats, func(_ uint64, c chat) bool { return now-c.latest > retention })
+	for len(s.chats) > maxChats*3/4 {
+		s.mask = s.mask<<1 | 1
+		maps.DeleteFunc(s.chats, func(id uint64, _ chat) bool { return id&s.mask != 0 })
+	}
+}
+
+// partFor returns the part for a bot and channel, or nil if there is no room for it.
+func (c *chat) partFor(names pair) *part {
+	for i := range c.parts {
+		p := &c.parts[i]
+		if i == int(c.size) {
+			p.pair = unique.Make(names)
+			c.size++
+		}
+		if p.pair.Value() == names {
+			return p
+		}
+	}
+	return nil
+}
+
+func (p *part) add(f *session.Fact) {
+	p.kinds |= 1 << f.Kind
+	if f.UserMessages > 0 { // After a restart, the checkpoint knows more than the sample.
+		p.kinds |= 1 << event.MessageUser
+	}
+	if byAgent.has(f.Kind) && !p.kinds.has(event.ChatStarted) && !p.kinds.has(event.MessageBot) {
+		p.agentFirst = true
+	}
+	p.answered = p.answered || f.Accepted || f.Via == event.ViaTicket
+	p.deliberate = p.deliberate || f.Proactive || f.Transferred
+	switch user := uint32(xxhash.Sum64String(f.User)); {
+	case f.User == "" || user == p.firstUser:
+	case !byUser.has(f.Kind):
+		p.otherUser = user
+	case p.firstUser == 0:
+		p.firstUser = user
+	default:
+		p.secondUser = cmp.Or(p.secondUser, user)
+	}
+}

@@ -1,0 +1,160 @@
+package chatsample
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+)
+
+// feed counts events as the exporter does, and samples them.
+type feed struct {
+	Sample
+	set   *collectors.Set
+	now   int64
+	count int
+}
+
+func newFeed() *feed { return &feed{set: collectors.New(collectors.Defaults()), now: 1e18} }
+
+func (f *feed) apply(e *event.Event) {
+	if f.set.Apply(f.now, e, nil) == collectors.Counted {
+		f.Observe(f.set.LastFact())
+	}
+}
+
+// play sends n chats. The script has a word for each event, such as message.bot,channel=sms. The sign # is the chat's number.
+func (f *feed) play(n int, script string) *feed {
+	for range n {
+		f.count++
+		number := fmt.Sprint(f.count)
+		for word := range strings.FieldsSeq(strings.ReplaceAll(script, "#", number)) {
+			options := strings.Split(word, ",")
+			kind := event.Kinds()[slices.IndexFunc(event.Kinds(), func(k event.Kind) bool { return k.String() == options[0] })]
+			e := event.Event{Kind: kind, Bot: "shop", Channel: "web", Chat: "c" + number, Via: event.ViaTakeover, Score: 5, Scale: 5}
+			if byUser.has(kind) {
+				e.User = "u" + number
+			}
+			for _, option := range options[1:] {
+				switch name, value, _ := strings.Cut(option, "="); name {
+				case "ticket":
+					e.Via = event.ViaTicket
+				case "proactive":
+					e.Proactive = true
+				case "transferred":
+					e.Transferred = true
+				default:
+					*map[string]*string{"bot": &e.Bot, "channel": &e.Channel, "chat": &e.Chat, "user": &e.User}[name] = value
+				}
+			}
+			f.now += int64(time.Second)
+			f.apply(&e)
+		}
+	}
+	return f
+}
+
+const turn = " message.user message.bot "
+
+func TestWrongResultsAreFoundFromTheirThresholds(t *testing.T) {
+	for _, c := range []struct {
+		chats        int
+		script, want string
+	}{
+		{2, "message.user,channel=sms message.bot", "channel sms are split, because their events of type message.bot have the channel web"},
+		{2, "message.user,channel=sms" + turn, "message.bot have the channel web"},
+		{2, "chat.started,channel=sms" + turn, "chat.started have the channel sms"},
+		{2, turn + "chat.ended csat.submitted,bot=survey", "csat.submitted have the bot survey"},
+		{2, turn + "handover.requested handover.accepted,bot=desk", "handover.accepted have the bot desk"},
+		{3, turn + "handover.requested chat.ended handover.accepted", "in 3 of 3 chats with a human agent, the acceptance found no waiting chat"},
+		{3, turn + "handover.requested chat.ended message.operator message.user", "found no waiting chat"},
+		{3, turn + "message.operator", "3 of 3 chats with a human agent have no handover request"},
+		{3, turn + "handover.requested handover.accepted,chat=case-#", "the chat IDs in handover.accepted never match"},
+		{3, "message.user message.bot,user=b1", "3 of 3 chats have a second user"},
+		{3, "chat.started message.user,user=c#", "3 of 3 chats have a second user"},
+		{3, turn + "csat.submitted,user=c#", "3 of 3 chats have a second user"},
+		{5, "message.user message.user,user=b1", "the same user takes part in 5 of 5 chats"},
+	} {
+		t.Run(c.script, func(t *testing.T) {
+			f := newFeed().play(c.chats-1, c.script)
+			require.Empty(t, f.Problems(0), "one chat fewer")
+			problems := f.play(1, c.script).Problems(0)
+			require.Len(t, problems, 1)
+			require.Contains(t, problems[0].Text, c.want)
+			require.Empty(t, f.Problems(f.now+1), "old chats are not judged")
+		})
+	}
+}
+
+func TestCorrectChatsHaveNoProblems(t *testing.T) {
+	const handover = turn + "handover.requested handover.accepted message.operator"
+	for name, scripts := range map[string][]string{
+		"bots number their chats alike": {turn + "message.user,bot=bank message.bot,bot=bank", turn + "chat.started,bot=bank message.bot,bot=bank"},
+		"one of them never answers":     {turn + "message.user,bot=bank"},
+		"late ratings of one of them":   {turn + "csat.submitted", "message.user,bot=bank", turn + "csat.submitted,bot=bank"},
+		"a phone number":                {handover + " message.user,channel=sms message.bot,channel=sms"},
+		"a campaign on another channel": {turn + "message.bot,channel=sms,proactive chat.ended,channel=sms"},
+		"a transfer to another bot":     {"message.user chat.ended,transferred message.bot,bot=bank"},
+		"the input starts mid-chat":     {"handover.accepted", "message.user message.operator message.bot", "csat.submitted", turn},
+		"some users leave the queue":    {handover, turn + "handover.requested chat.ended handover.accepted"},
+		"some agents step in":           {handover, turn + "message.operator"},
+		"tickets":                       {turn + "handover.requested,ticket chat.ended message.operator"},
+		"logins":                        {"message.user,user=c# message.bot,user=u#" + turn},
+		"group chats":                   {"message.user message.user,user=v# message.user,user=w# message.bot,user=w#"},
+		"greetings":                     {"message.bot,user=u#" + turn},
+		"one developer":                 {"message.user,user=ada message.bot,user=ada"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFeed()
+			for _, script := range scripts {
+				require.Empty(t, f.play(10, script).Problems(0))
+			}
+		})
+	}
+}
+
+func TestSimulatedChatsHaveNoProblemsWhereverTheInputStarts(t *testing.T) {
+	testutil.Slow(t)
+	simulator := simulate.New(simulate.Config{Start: time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC), PeakLoad: 1})
+	for i := range 100 {
+		f := newFeed()
+		for range 100 + 10*i {
+			at, e := simulator.Next()
+			f.now = at.UnixNano()
+			f.apply(e)
+		}
+		require.Empty(t, f.Problems(0))
+	}
+}
+
+func TestSampleIsBoundedAndFollowsTheTraffic(t *testing.T) {
+	f := newFeed().play(3*maxChats, turn)
+	require.LessOrEqual(t, len(f.chats), maxChats)
+	require.Len(t, f.play(100, turn+"message.operator").Problems(0), 1)
+	f.now += 5 * retention
+	require.Len(t, f.play(10, turn).chats, 10, "a quiet bot has all its chats sampled again")
+}
+
+func TestObservingDoesNotAllocate(t *testing.T) {
+	f := newFeed().play(maxChats, turn)
+	var ids []string
+	for i := range 10 * maxChats {
+		ids = append(ids, fmt.Sprint(i))
+	}
+	fact := &session.Fact{Event: &event.Event{Kind: event.MessageUser, Bot: "shop", Channel: "web", User: "ada"}, Clock: f.now}
+	require.Zero(t, testing.AllocsPerRun(len(ids)/20-1, func() {
+		for _, fact.Chat = range ids[:20] {
+			f.Observe(fact)
+		}
+		ids = ids[20:]
+	}))
+}
