@@ -11,6 +11,10 @@
 # listen on more than the loopback address. The mapping file needs an absolute path, and must be readable by all users.
 #
 # If your bots use core NATS, also export BOT_NATS_SUBJECTS='support.>'. The exporter then creates the stream for these subjects.
+# JetStream publishers time out on that stream, so to read only some subjects of your own stream, export BOT_EXPORTER_NATS_SUBJECTS
+# instead.
+#
+# Days end at midnight UTC unless you export a time zone, such as BOT_EXPORTER_TIME_ZONE=America/New_York.
 #
 # Every "docker compose" command needs the variables, so you may want to save them in deploy/.env. After you edit the mapping, run:
 #
@@ -35,8 +39,9 @@ services:
       BOT_EXPORTER_MAPPING_FILE: /etc/bot-exporter/mapping.jq
       BOT_EXPORTER_NATS_URL: ${BOT_NATS_URL:?set it to the URL of your NATS server}
       BOT_EXPORTER_NATS_STREAM: ${BOT_NATS_STREAM:?set it to the name of the stream with the messages of your bots}
-      BOT_EXPORTER_NATS_SUBJECTS: ${BOT_NATS_SUBJECTS:-}
+      BOT_EXPORTER_NATS_SUBJECTS: ${BOT_NATS_SUBJECTS:-${BOT_EXPORTER_NATS_SUBJECTS:-}}
       BOT_EXPORTER_NATS_CREATE_STREAM: ${BOT_NATS_SUBJECTS:+true}
+      BOT_EXPORTER_TIME_ZONE: ${BOT_EXPORTER_TIME_ZONE:-}
     extra_hosts: ["host.docker.internal:host-gateway"]
     ports: ["127.0.0.1:9850:9850"]
     volumes:

@@ -45,7 +45,7 @@ nats:
   # -- Create the stream with the recommended settings if it does not exist yet. A stream that is deleted later is not
   # re-created. The permissions in deploy/nats/users.conf do not allow the exporter to create the stream. If you use
   # those permissions, create the stream yourself from deploy/nats/stream.json. With a mapping, the exporter creates
-  # the stream only if you change nats.subjects.
+  # the stream only if you change nats.subjects. Set this to false if those subjects only filter your own stream.
   createStream: true
   # -- Number of JetStream replicas for a stream that the exporter creates: 1 to 5, or auto. auto means 3 in a cluster
   # of three or more servers, and 1 otherwise.

@@ -76,3 +76,9 @@ func TestChartPodCountsWithAMapping(t *testing.T) {
 		run(t, startSupportBots(t), `stream: SUPPORT, subjects: ["support.>"]`)
 	})
 }
+
+func TestChartCanFilterAStreamWithoutCreatingIt(t *testing.T) {
+	exporter := container(t, renderWithMapping(t, `nats: {subjects: ["support.>"], createStream: false}`, "."))
+	assert.Contains(t, list(exporter["env"]), manifest{"name": "BOT_EXPORTER_NATS_SUBJECTS", "value": "support.>"})
+	assert.NotContains(t, arguments(t, exporter), "--nats.create-stream")
+}

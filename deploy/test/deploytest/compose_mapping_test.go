@@ -44,7 +44,7 @@ func TestComposeFileForMappingsMatchesTheMainFile(t *testing.T) {
 
 func TestComposeServiceCountsWithAMapping(t *testing.T) {
 	exporter := loadComposeServices(t, "compose.mapping.yaml", "-no-path-resolution")["bot-exporter"]
-	run := func(t *testing.T, bots supportBots, variables ...string) {
+	run := func(t *testing.T, bots supportBots, variables ...string) (env []string) {
 		t.Helper()
 		variables = append(variables, "BOT_NATS_URL="+bots.url, "BOT_MAPPING_FILE="+testutil.TempFile(t, "support.jq", supportMapping))
 		interpolate := func(text any) string { // Compose has the same syntax for variables as a shell
@@ -52,7 +52,7 @@ func TestComposeServiceCountsWithAMapping(t *testing.T) {
 			cmd.Env = variables
 			return proctest.Run(t, cmd)
 		}
-		var args, env []string
+		var args []string
 		for _, arg := range list(at(exporter, "command")) {
 			args = append(args, interpolate(arg))
 		}
@@ -65,11 +65,19 @@ func TestComposeServiceCountsWithAMapping(t *testing.T) {
 			env = append(env, name+"="+interpolate(value))
 		}
 		bots.checkCountedBy(args, env)
+		return env
 	}
 	t.Run("existing stream", func(t *testing.T) {
 		bots := startSupportBots(t)
 		bots.createStream()
 		run(t, bots, "BOT_NATS_STREAM=SUPPORT")
+	})
+	t.Run("filter and time zone", func(t *testing.T) {
+		bots := startSupportBots(t)
+		bots.createStream()
+		const filter, zone = "BOT_EXPORTER_NATS_SUBJECTS=support.>", "BOT_EXPORTER_TIME_ZONE=Asia/Tokyo"
+		env := run(t, bots, "BOT_NATS_STREAM=SUPPORT", filter, zone)
+		assert.Subset(t, env, []string{filter, zone, "BOT_EXPORTER_NATS_CREATE_STREAM="})
 	})
 	t.Run("core NATS", func(t *testing.T) {
 		run(t, startSupportBots(t), "BOT_NATS_STREAM=SUPPORT", "BOT_NATS_SUBJECTS=support.>")

@@ -21,21 +21,20 @@ import (
 
 // readmeBlocks holds the README's shell blocks.
 type readmeBlocks struct {
-	demo, startEmbedded, sendEvent, startMapped, startOnNATS, copyRules, copyDashboards string
+	demo, startEmbedded, sendEvent, startOnNATS, copyRules, copyDashboards string
 }
 
 func readREADMEBlocks(t *testing.T) readmeBlocks {
 	t.Helper()
 	blocks := shellBlocks(t, "README.md")
-	require.Len(t, blocks, 7, "a test must run every shell block of the README")
+	require.Len(t, blocks, 6, "a test must run every shell block of the README")
 	return readmeBlocks{
 		demo:           blocks[0],
 		startEmbedded:  blocks[1],
 		sendEvent:      blocks[2],
-		startMapped:    blocks[3],
-		startOnNATS:    blocks[4],
-		copyRules:      strings.ReplaceAll(blocks[5], " /etc/", " etc/"),
-		copyDashboards: fillPlaceholders(blocks[6]),
+		startOnNATS:    blocks[3],
+		copyRules:      strings.ReplaceAll(blocks[4], " /etc/", " etc/"),
+		copyDashboards: fillPlaceholders(blocks[5]),
 	}
 }
 
@@ -236,11 +235,13 @@ func TestREADMECountsOwnJSON(t *testing.T) {
 	t.Parallel()
 	script := readerClone(t) + readerServers(t) + `export PATH="$PWD/bin:$PATH"
 nats stream add SUPPORT --subjects='support.>' --defaults
-nats pub support.shop.turn '{"conversation": {"id": 1}, "customer": 2}'
+nats pub support.bot '{"event": "opened", "session": 1, "bot": "shop", "channel": "web", "customer": 2}'
+for event in answer escalated joined survey question; do nats pub support.bot '{"session": 1, "event": "'$event'"}'; done
 cat > support.jq <<'END'
 ` + inREADME(t, "(?s)```jq\n(.*?)```")[0] + "END\n"
-	out := pasted(t, script+readREADMEBlocks(t).startMapped+awaitUserMessage+printStatusPage)
-	assert.Contains(t, withoutTags(out), "Events counted 1 ")
+	script += "bot-exporter --nats.stream=SUPPORT --mapping.file=support.jq &\n"
+	out := pasted(t, script+awaitUserMessage+printStatusPage)
+	assert.Contains(t, withoutTags(out), "Events counted 5 ")
 	assert.NotContains(t, out, `id="problems"`)
 }
 
