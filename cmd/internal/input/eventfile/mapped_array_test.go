@@ -13,6 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // decoderOf returns a decoder for a program in which the function event translates a message such as {"c": 1}.
@@ -60,6 +61,9 @@ func TestArrayIsSplitOnlyIfTheProgramNeedsThat(t *testing.T) {
 		"large with combined values": {`unique_by(.c % 3)[] | event`, arrayOfChats(many), 1, 3},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if len(c.file) > maxSampleEvents {
+				testutil.Slow(t)
+			}
 			d := decoderOf(t, c.program)
 			var messages, events int
 			require.NoError(t, ReadForeign(strings.NewReader(c.file), d, func(_ int, m *stream.Message) error {
