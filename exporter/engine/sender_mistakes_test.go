@@ -10,6 +10,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -73,4 +74,27 @@ func TestMistakesOfCountedAndRejectedEventsAreReported(t *testing.T) {
 	require.Equal(t, []string{"Events from bot bank have timestamps about 3 minutes in the future, so they are counted at the time they " +
 		"were received. Check the bot's clock and time zone"}, r.Status().ClockWarnings)
 	require.Equal(t, map[string][]string{"shop": {"Event fields"}, "bank": {"Timestamps"}}, r.BotProblems())
+}
+
+func TestMistakesOfAMappingAreReportedWithoutItsValues(t *testing.T) {
+	t.Parallel()
+	program, err := mapping.Parse(`
+		(range(30) | {chat: "c\(.)"} + (
+			{type: "chat.started", bot: "shop", channel: "sms", user: "u\(.)"}, {type: "message.user"},
+			{type: "message.bot", bot: "shop", channel: "web"})),
+		{type: "chat.started", chat: "c1", bot: "bank", channel: "web", user: "guest"},
+		{type: "chat.ended", chat: ("c1", .text)},
+		error(.text)`)
+	require.NoError(t, err)
+	b := newBroker(nil)
+	b.publish(stream.Message{Seq: 1, Time: 1e18, Data: []byte(`{"text":"secret"}`)})
+	r := run(t, testConfig(func(c *config.Config) { c.Mapping = program }), b, &memoryStore{})
+	r.waitLive(1)
+	warnings := r.EventMistakes()
+	require.Len(t, warnings, 4)
+	for i, want := range []string{"so that it is inherited", "are ambiguous", "chats on channel sms are split", "no earlier event of the chat"} {
+		require.Contains(t, warnings[i], want)
+	}
+	require.NotContains(t, fmt.Sprint(warnings, r.Rejects(), r.log.String()), "secret")
+	require.Equal(t, map[string][]string{"bank": {"Event fields"}, "shop": {"Event fields"}}, r.BotProblems())
 }

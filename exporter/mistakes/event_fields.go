@@ -36,6 +36,12 @@ func (d *Detector) checkFields(e *event.Event, misnamed []event.Misnamed, stored
 
 // ObserveRejected looks for the cause of a rejection, if the reason and the field do not reveal it.
 func (d *Detector) ObserveRejected(r *event.Reject, misnamed []event.Misnamed, stored int64) {
+	if r.NotInherited {
+		if w := d.warnings.raise(EventFields, warningKey{field: r.Field, notInherited: true}, stored); w != nil {
+			w.setText("In rejected events, " + sentence(lint.IncompleteFinding(r)) + " This is normal for chats that began before the " +
+				"first message that the exporter read.")
+		}
+	}
 	if advice := lint.RejectionAdvice(r); advice != "" {
 		if w := d.warnings.raise(EventFields, warningKey{field: r.Field}, stored); w != nil {
 			w.setText("In rejected events, " + r.Field + " is missing, too long or not a string; " + advice + ".")
@@ -52,6 +58,9 @@ func (d *Detector) ObserveRejected(r *event.Reject, misnamed []event.Misnamed, s
 // from traces, it also says where the value comes from, because the sender knows no event fields.
 func warningFor(e *event.Event, f lint.Finding) string {
 	text := "In events from bot " + e.Bot + ", " + sentence(f)
+	if e.Mapped {
+		return strings.Replace(text, lint.AnonymousUserAdvice, lint.MappedUserAdvice, 1)
+	}
 	if origin := spanOrigins[f.Field]; origin != "" && strings.HasPrefix(e.Source, TraceSourcePrefix) {
 		text += " The value comes from the " + origin + "."
 	}

@@ -42,6 +42,8 @@ type warningKey struct {
 	field   string
 	problem lint.IDProblem
 	shared  sharedid.Problems
+
+	notInherited bool
 }
 
 type warning struct {

@@ -107,6 +107,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		}
 		err = cli.WithOutput(flags.Output, std.Out, func(w io.Writer) error {
 			return c.run(w, flags.Format(std.Warn), func() error {
+				defer c.rejectPending()
 				if *live {
 					return c.checkStream(ctx, broker.ConnectionConfig("bot-exporter-check", nil), source, *last, *follow)
 				}
@@ -281,9 +282,13 @@ func (c *checker) checkMessage(where position, m eventfile.Message) (e event.Eve
 	return e, valid
 }
 
+func isValid(findings []lint.Finding) bool {
+	return !slices.ContainsFunc(findings, func(f lint.Finding) bool { return f.Reason != 0 })
+}
+
 // checkEvent counts and prints the findings about the event in a message, and reports whether the event is valid.
 func (c *checker) checkEvent(where position, m eventfile.Message, e *event.Event, findings []lint.Finding) (valid bool) {
-	valid = !slices.ContainsFunc(findings, func(f lint.Finding) bool { return f.Reason != 0 })
+	valid = isValid(findings)
 	if valid {
 		c.plainTextErr = nil
 	}
@@ -312,6 +317,9 @@ func (c *checker) checkEvent(where position, m eventfile.Message, e *event.Event
 	stored := c.clock.Stored(m, e, reject)
 	if reject == nil {
 		for _, hint := range c.sharedIDs.check(e, stored) {
+			if c.trial != nil {
+				hint.Text = c.trial.wording.Replace(hint.Text)
+			}
 			c.countHint(where, hint)
 			findings = append(findings, hint)
 		}

@@ -67,6 +67,7 @@ type mappingJSON struct {
 	Messages int             `json:"messages"`
 	Types    []typeTally     `json:"types"`
 	Subjects []*subjectTally `json:"subjects"`
+	Skipped  int             `json:"events_of_unknown_chats"`
 }
 
 type totalsJSON struct {
@@ -177,7 +178,7 @@ func (c *checker) summaryJSON(failure error) summaryJSON {
 	}
 	s.Problems = append(s.Problems, c.clock.Warnings()...)
 	if t := c.trial; t != nil {
-		s.Mapping = &mappingJSON{t.messages, t.types, t.sortedSubjects()}
+		s.Mapping = &mappingJSON{t.messages, t.types, t.sortedSubjects(), c.skippedEvents()}
 	}
 	for i := range c.services {
 		r := &c.services[i]

@@ -3,6 +3,7 @@ package check
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -20,12 +21,15 @@ import (
 // mappingTrial runs a mapping for the check command, and collects what its author needs to know.
 type mappingTrial struct {
 	translator *mapping.Translator
+	linter     *lint.Linter      // accepts events that have yet to inherit
 	wording    *strings.Replacer // words findings in terms of the program's outputs instead of CloudEvents
 
 	messages int
 	types    []typeTally
 	subjects map[string]*subjectTally
 	mistakes mappingMistakes
+	unknown  unknownChats
+	raised   map[string]int // how often the program passed each value to error
 }
 
 // typeTally counts the valid events of one type.
@@ -48,11 +52,16 @@ type subjectTally struct {
 // maxSubjects limits the subjects that are told apart, because subjects may contain IDs.
 const maxSubjects = 10_000
 
+// maxLines limits the lists of subjects and of error values.
+const maxLines = 20
+
 func newMappingTrial(p *mapping.Program, cfg event.Config) *mappingTrial {
+	cfg.Mapped = true
 	return &mappingTrial{
+		linter: lint.New(cfg), unknown: newUnknownChats(), raised: map[string]int{},
 		translator: mapping.NewTranslator(p, cfg), subjects: map[string]*subjectTally{}, mistakes: newMappingMistakes(p),
 		wording: strings.NewReplacer(" data.", " ", " "+cfg.TypePrefix, " ", `"`+cfg.TypePrefix, `"`, "and source are", "is",
-			"is {}", "is an object", "is []", "is an array"),
+			"is {}", "is an object", "is []", "is an array", lint.AnonymousUserAdvice, lint.MappedUserAdvice),
 	}
 }
 
@@ -65,13 +74,12 @@ func (c *checker) checkForeign(where position, m *stream.Message) {
 	var newest int64
 	hasIDs := false
 	for _, out := range outputs {
-		if failure := out.Failure; failure != nil {
-			finding := lint.Finding{Reason: failure.Reason, Field: failure.Field, Text: failure.Text}
-			c.checkEvent(where, eventfile.Message{Stored: m.Time}, &event.Event{}, []lint.Finding{finding})
+		if out.Failure != nil {
+			c.checkEvent(where, eventfile.Message{Stored: m.Time}, &event.Event{}, []lint.Finding{t.addFailure(out.Failure)})
 			failed = true
 			continue
 		}
-		e, findings := c.Message(where.String(), nil, out.Payload)
+		e, findings := t.linter.Message(where.String(), nil, out.Payload)
 		for i := range findings {
 			findings[i].Field = strings.TrimPrefix(findings[i].Field, "data.")
 			findings[i].Text = t.wording.Replace(findings[i].Text)
@@ -80,9 +88,23 @@ func (c *checker) checkForeign(where position, m *stream.Message) {
 			findings = append(findings, lint.Finding{Field: "time", Text: "is unreadable, so the event gets the time at which NATS stored " +
 				"it; convert the value to RFC 3339 or Unix time"})
 		}
-		if !c.checkEvent(where, eventfile.Message{Stored: m.Time, Payload: out.Payload}, &e, findings) {
+		message := eventfile.Message{Stored: m.Time, Payload: out.Payload}
+		if isValid(findings) {
+			out.SetID(&e)
+			var skip bool
+			findings, skip = c.inherit(where, message, &e, findings)
+			if skip {
+				continue
+			}
+		}
+		excluded := c.filter.excluded
+		if !c.checkEvent(where, message, &e, findings) {
 			failed = true
 			continue
+		}
+		isRepeated := slices.ContainsFunc(findings, func(f lint.Finding) bool { return f.Field == "id" })
+		if isRepeated && c.filter.excluded == excluded && c.explainer.Counted() {
+			t.mistakes.lateRepeats++
 		}
 		t.addEvent(&e)
 		newest = max(newest, e.Time)
@@ -90,6 +112,22 @@ func (c *checker) checkForeign(where position, m *stream.Message) {
 	}
 	t.addMessage(where, m.Subject, failed, len(outputs) == 0 && !failed)
 	t.mistakes.add(m, newest, hasIDs)
+}
+
+// addFailure describes a failure. Unlike the exporter, it shows the value that was passed to error, because whoever runs the command
+// can read the messages anyway.
+func (t *mappingTrial) addFailure(failure *mapping.Failure) lint.Finding {
+	finding := lint.Finding{Reason: failure.Reason, Field: failure.Field, Text: failure.Text}
+	if failure.Raised == "" {
+		return finding
+	}
+	value := fmt.Sprintf("%.100q", failure.Raised)
+	finding.Text = "called error(" + value + ")"
+	if t.raised[value] == 0 && len(t.raised) >= maxLines {
+		value = "other values"
+	}
+	t.raised[value]++
+	return finding
 }
 
 func (t *mappingTrial) addEvent(e *event.Event) {
@@ -162,14 +200,22 @@ func (c *checker) printTrial() {
 	c.printSubjects("These messages failed, or yielded a rejected event:", func(s *subjectTally) (int, position) {
 		return s.Failed, s.firstFailed
 	})
+	if len(t.raised) > 0 {
+		c.printLine("The mapping called error with these values:")
+	}
+	for _, value := range slices.Sorted(maps.Keys(t.raised)) {
+		c.printLine("  %6d  %s", t.raised[value], value)
+	}
 	c.printSubjects("These messages yielded nothing, so they are ignored:", func(s *subjectTally) (int, position) {
 		return s.Ignored, s.firstIgnored
 	})
+	if text := t.unknown.summary(); text != "" {
+		c.printLine("%s", text)
+	}
 }
 
 // printSubjects lists the subjects for which the function pick returns a count above 0.
 func (c *checker) printSubjects(heading string, pick func(*subjectTally) (count int, first position)) {
-	const maxLines = 20
 	lines := 0
 	for _, s := range c.trial.sortedSubjects() {
 		count, first := pick(s)

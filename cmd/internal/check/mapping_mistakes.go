@@ -22,6 +22,8 @@ type mappingMistakes struct {
 
 	seen    map[uint64]bool // hashes of the messages whose events have a time but no ID
 	repeats int             // how many of those messages equal an earlier message
+
+	lateRepeats int // events that were counted although an earlier event had their ID
 }
 
 // maxSeenMessages limits the memory for finding repeated messages.
@@ -52,6 +54,10 @@ func (t *mappingMistakes) warnings() []string {
 	if t.repeats > 0 {
 		list = append(list, fmt.Sprintf("found %s of an earlier message, including its time; if your bots retry, set the field id, so "+
 			"that each event counts once", cli.Plural(t.repeats, "exact repetition")))
+	}
+	if t.lateRepeats > 0 {
+		list = append(list, fmt.Sprintf("counted %s again, because the same id came back after dedup.window; yield only the new entries "+
+			"of a message, or increase that setting", cli.Plural(t.lateRepeats, "event")))
 	}
 	if lookup := t.program.UppercaseHeader(); lookup != "" {
 		list = append(list, lookup+" is always null; write the header's name in lowercase")

@@ -30,10 +30,10 @@ func TestOutputForAMapping(t *testing.T) {
 	var file string
 	for _, m := range [][2]string{
 		{"turn", `,"t":"2026-03-09 12:00:00"`}, {"typing", ""}, {"survey", `,"t":"2026-03-09 11:59:58","stars":"5"`},
-		{"survey", `,"t":"soon","stars":"good"`}, {"close", ""}, {"secret", ""}, {"turn", `,"t":`},
+		{"survey", `,"t":"soon","stars":"good"`}, {"close", ""}, {"new", ""}, {"turn", `,"t":`},
 	} {
 		data := fmt.Sprintf(`{"e":%q,"c":9007199254740993,"text":"secret"%s}`, m[0], m[1])
-		messages = append(messages, embedded.Message{Subject: "support." + strings.Replace(m[0], "secret", "new", 1), Stored: stored, Data: []byte(data)})
+		messages = append(messages, embedded.Message{Subject: "support." + m[0], Stored: stored, Data: []byte(data)})
 		file += data + "\n"
 	}
 	server := natstest.Embedded(t)
@@ -43,9 +43,8 @@ func TestOutputForAMapping(t *testing.T) {
 	show := func(title, stdin, flags, pattern string) {
 		fmt.Fprintf(&out, "== %s\n%s", title, transcript(t, stdin, flags+" --mapping.file="+program, pattern))
 	}
-	const fewPanels = `^(\S|   |  no (handover|event with topic))`
 	onStream := "--nats --nats.stream=SUPPORT --nats.url=" + server.URL()
-	show("a stream", "", onStream, fewPanels)
+	show("a stream", "", onStream, "")
 	show("one subject in JSON", "", onStream+" --nats.subjects=support.turn --format=json", `"(messages|events|subject|failed|ignored|chat)"|ahead`)
 	show("only ignored messages", "", onStream+" --nats.subjects=support.typing", "")
 	show("a file", file, "-", `^(line|The mapping|   )`)

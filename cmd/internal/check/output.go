@@ -107,6 +107,9 @@ func (c *checker) printTotals(w io.Writer) {
 	if n := c.traceWarnings(); n > 0 {
 		totals += ", " + cli.Plural(n, "warning") + " about traces"
 	}
+	if n := c.skippedEvents(); n > 0 {
+		totals += "; left out " + cli.Plural(n, "event") + " of unknown chats"
+	}
 	if n := c.filter.excluded; n > 0 {
 		totals += "; left out " + cli.Plural(n, "event") + " because of --from, --to, --bot or --channel"
 	}
@@ -151,7 +154,7 @@ func (c *checker) results() (counts, mistakes []string) {
 	for i, text := range mistakes {
 		mistakes[i] = strings.ReplaceAll(text, " data.", " ")
 	}
-	return counts, append(mistakes, c.trial.mistakes.warnings()...)
+	return counts, slices.Concat(c.trial.unknown.warnings(c.explainer.IsBrief()), mistakes, c.trial.mistakes.warnings())
 }
 
 // printResults prints the counts of each bot and channel, and the likely mistakes.
@@ -172,7 +175,7 @@ func (c *checker) printResults() {
 	for _, text := range mistakes {
 		c.printLine("Possible problem: %s.", text)
 	}
-	if len(counts) > 0 && len(mistakes)+c.rejected+c.hints+c.traceWarnings() == 0 {
+	if c.explainEach && len(counts) > 0 && len(mistakes)+c.skippedEvents()+c.traceWarnings() == 0 {
 		fmt.Fprintln(c.out, "No problems found.")
 	}
 }

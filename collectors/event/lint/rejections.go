@@ -57,6 +57,20 @@ func (x *Linter) explain(r *event.Reject, m message, payload []byte) string {
 	return text
 }
 
+// IncompleteFinding describes a result of [event.Event.Incomplete]. It contains no values from the event.
+func IncompleteFinding(r *event.Reject) Finding {
+	f := Finding{Reason: r.Reason, Field: strings.TrimPrefix(r.Field, "data.")}
+	f.Text = "is absent, and the event has no chat to inherit it from; set either field"
+	if r.NotInherited {
+		f.Text = "is absent, and no earlier event of the chat is known to have it; set it in each chat's first event, and use the same " +
+			"chat ID in all events"
+	}
+	if f.Field == "user" {
+		f.Text += "; a chat that has no user ID at all can use its own ID"
+	}
+	return f
+}
+
 // deadLetterFinding describes the events that the HTTP receiver rejected, as reported by its dead
 // letter message. The finding cannot quote the invalid values, because the receiver includes them
 // only in its HTTP response to the sender.

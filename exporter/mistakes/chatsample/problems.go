@@ -41,6 +41,7 @@ func (s *Sample) Problems(since int64) []Problem {
 		for _, p := range c.parts[:c.size] {
 			bot := bots.of(p.pair.Value().bot)
 			bot.addKinds(&c, p.kinds)
+			bot.ambiguous = bot.ambiguous || p.ambiguous
 			bot.addHandover(&c, p)
 			bot.addUsers(uint32(id), p)
 		}
@@ -87,6 +88,7 @@ func kindsWhere(condition func(event.Kind) bool) string {
 
 // botTally counts the sampled chats of one bot.
 type botTally struct {
+	ambiguous          bool
 	matched, unmatched kindCounts // chats whose ID does or does not occur in a user's events
 
 	answered, tooLate, unrequested int // chats with a human agent
@@ -152,6 +154,9 @@ func (t *botTally) problems(isBrief bool) (texts []string) {
 			texts = append(texts, fmt.Sprintf(format, args...))
 		}
 	}
+	warnIf(t.ambiguous, "events that name no bot are ambiguous, because another bot uses the same chat IDs at the same time; set data.bot "+
+		"in every event, or make the chat IDs unique")
+
 	withAgent := t.answered + t.tooLate + t.unrequested
 	warnIf(t.tooLate >= minChats && t.tooLate > t.answered, "in %d of %d chats with a human agent, the acceptance found no waiting chat, "+
 		"so the handover counts as missed; do not send chat.ended when the bot hands over, and if agents take longer than "+

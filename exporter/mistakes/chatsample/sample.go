@@ -53,6 +53,7 @@ type part struct {
 
 	agentFirst bool // a human agent appeared before the bot, so the request may be older than the input
 	answered   bool // a human agent ended a wait, or nobody waited because the request was a ticket
+	ambiguous  bool // an event may have inherited the wrong bot
 	deliberate bool // a proactive message or a transfer explains why the chat has several parts
 }
 
@@ -70,7 +71,8 @@ const (
 
 // Observe records a counted event. It allocates only while the sample grows, and does not retain its argument.
 func (s *Sample) Observe(f *session.Fact) {
-	if f.Kind.Has(event.Standalone) { // A shared service may report its calls under its own name.
+	// A shared service may report its calls under its own name, because only mapped events can inherit the chat's names.
+	if f.Chat == "" || f.Kind.Has(event.Standalone) && !f.Mapped {
 		return
 	}
 	s.first = cmp.Or(s.first, f.Clock)
@@ -142,9 +144,10 @@ func (p *part) add(f *session.Fact) {
 		p.agentFirst = true
 	}
 	p.answered = p.answered || f.Accepted || f.Via == event.ViaTicket
+	p.ambiguous = p.ambiguous || f.Ambiguous
 	p.deliberate = p.deliberate || f.Proactive || f.Transferred
 	switch user := uint32(xxhash.Sum64String(f.User)); {
-	case f.User == "" || user == p.firstUser:
+	case f.User == "" || user == p.firstUser || f.Kind.Has(event.Standalone):
 	case !byUser.has(f.Kind):
 		p.otherUser = user
 	case p.firstUser == 0:

@@ -123,7 +123,10 @@ func (d *Detector) Observe(e *event.Event, stored int64) (found Problems) {
 		return 0
 	}
 	if sender == event.SenderUser {
-		user := maphash.String(d.seed, e.User)
+		user := e.UserKey[0] // An inherited user has no text.
+		if user == 0 {
+			user = maphash.String(d.seed, e.User)
+		}
 		found = s.observeUser(i, user, at) | s.observeChat(i, user)
 	}
 	if e.Message != "" {

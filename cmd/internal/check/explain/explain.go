@@ -49,6 +49,7 @@ type Explainer struct {
 	sample   chatsample.Sample
 	timeouts func(channel string) session.Timeouts
 	lines    []Line
+	last     collectors.Disposition
 	atEnd    bool
 	table    bool // the events come from a table of messages
 }
@@ -86,7 +87,8 @@ func (ex *Explainer) Explain(stored int64, e *event.Event, reject *event.Reject)
 	if ex.table && stored > ex.set.Clock() { // A long gap in a sorted table is real, so time.max_jump must not apply.
 		ex.advance(stored)
 	}
-	switch ex.set.Apply(stored, e, reject) {
+	ex.last = ex.set.Apply(stored, e, reject)
+	switch ex.last {
 	case collectors.Ignored:
 		ex.statsFor(e).ignored++
 		ex.addLine(e, "ignored because data.env is test")
@@ -99,6 +101,17 @@ func (ex *Explainer) Explain(stored int64, e *event.Event, reject *event.Reject)
 	}
 	return ex.lines
 }
+
+// Inherit completes a mapped event, and remembers its chat without counting the event.
+func (ex *Explainer) Inherit(stored int64, e *event.Event) {
+	ex.set.Inherit(max(stored, ex.set.Clock()), e)
+}
+
+// Counted reports whether the last call to Explain counted its event.
+func (ex *Explainer) Counted() bool { return ex.last == collectors.Counted }
+
+// IsBrief calls [chatsample.Sample.IsBrief].
+func (ex *Explainer) IsBrief() bool { return ex.sample.IsBrief() }
 
 // End advances stream time until all chats are closed, and describes how each of them ends.
 func (ex *Explainer) End() []Line {

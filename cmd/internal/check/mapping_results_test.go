@@ -1,0 +1,56 @@
+package check
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
+)
+
+// Only the first message of each of 30 chats names the bot, the channel and the user. Each program changes these correct events.
+func TestOutputForRightAndWrongResults(t *testing.T) {
+	var input strings.Builder
+	for chat := range 30 {
+		names := fmt.Sprintf(`,"bot":"shop","channel":%q,"user":"u%d"`, []string{"web", "whatsapp"}[chat%2], chat)
+		for step, kind := range strings.Fields("message.user message.bot message.user handover.requested handover.accepted chat.ended csat.submitted") {
+			if kind == "csat.submitted" {
+				names = `,"score":5`
+			}
+			fmt.Fprintf(&input, `{"n":%d,"step":%d,"e":{"type":%q,"chat":"c%[1]d","time":%[4]d%s}}`+"\n", chat, step, kind, 1773050400+3600*chat+step, names)
+			names = ""
+		}
+	}
+	var out strings.Builder
+	for _, c := range []struct{ title, program, flags string }{
+		{"correct", `.e`, "--strict"},
+		{"one channel", `.e`, "--channel=whatsapp"},
+		{"another bot", `.e`, "--bot=bank"},
+		{"a period that starts mid-chat", `.e`, "--from=2026-03-09T10:00:02Z"},
+		{"an input that starts mid-chat", `select(.n > 5 or .step > .n) | .e`, "--strict"},
+		{"no channel at all", `.e | del(.channel)`, ""},
+		{"a misnamed user", `.e | .user_id = .user | del(.user)`, ""},
+		{"a chat starts without a user", `(select(.n == 9 and .step == 0) | .e + {type: "chat.started", user: null}), .e`, ""},
+		{"a greeting before the names", `(select(.step == 0) | .e | {type: "message.bot", chat, time}), .e`, ""},
+		{"a survey with its own IDs", `.e + if .step == 6 then {chat: "s\(.n)"} else {} end`, ""},
+		{"a constant channel", `.e + if .step == 6 then {channel: "web"} else {} end`, ""},
+		{"a constant bot and channel", `.e + if .step == 1 then {bot: "shop", channel: "web"} else {} end`, ""},
+		{"the chat's ID as the user", `.e | .user //= .chat`, ""},
+		{"one user", `.e | if .user then .user = "u1" end`, ""},
+		{"the chat ends at the handover", `.e, (select(.step == 3) | .e + {type: "chat.ended"})`, ""},
+		{"two bots with the same IDs", `.e | (select(.bot) | .bot = "bank" | ., .type = "message.bot"), .`, ""},
+		{"an unknown channel name", `select(.step < 2 and .n < 3) | .e + {chat: 1, user: 1, channel: "twilio"}`, ""},
+		{"late repetitions", `select(.step < 2 and .n % 10 == 0) | .e + {chat: 1, user: 1, id: 1}`, ""},
+		{"error values", `if .step > 1 then error(.e.type) elif .n == 0 then error("\u001b[2J\n" + "x" * 200) else .e end`, ""},
+	} {
+		program := filepath.Join(t.TempDir(), "support.jq")
+		require.NoError(t, os.WriteFile(program, []byte(c.program), 0o600))
+		const results = `^(shop|bank|Possible|These events|line (1|64):|.*hint: data| +\d+  ")`
+		fmt.Fprintf(&out, "== %s\n%s", c.title, transcript(t, input.String(), "- --mapping.file="+program+" "+c.flags, results))
+	}
+	golden.File(t, "testdata/mapping_results.txt", out.String())
+}

@@ -1,0 +1,169 @@
+package check
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/eventfile"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+)
+
+// unknownChats tracks the mapped events that found no chat to inherit from. They are normal if their chats began before the input.
+type unknownChats struct {
+	hasChat bool               // a user's event was complete, so the mapping does name the bot, the channel and the user
+	pending []pendingRejection // rejections that count only if hasChat stays false
+
+	skipped, inherited map[event.Kind]int
+	strays             map[event.Kind]int // skipped events that brought a new chat ID after hasChat was set
+	contradicting      map[event.Kind]int // skipped events whose chat ID is known under another bot or channel
+
+	isKnown          map[uint64]bool // by the hash of the chat ID
+	known, knownLate int             // all known chats, and the chats that became known after an event was skipped
+}
+
+type pendingRejection struct {
+	where    position
+	findings []lint.Finding
+}
+
+const (
+	maxPending = 10_000
+	minStrays  = 3
+)
+
+func newUnknownChats() unknownChats {
+	return unknownChats{skipped: map[event.Kind]int{}, inherited: map[event.Kind]int{}, strays: map[event.Kind]int{},
+		contradicting: map[event.Kind]int{}, isKnown: map[uint64]bool{}}
+}
+
+// inherit completes a valid event, even if the filter will exclude it. If that fails, it either adds a rejection or skips the event.
+func (c *checker) inherit(where position, m eventfile.Message, e *event.Event, hints []lint.Finding) (findings []lint.Finding, skip bool) {
+	u := &c.trial.unknown
+	inherits := e.Incomplete() != nil
+	c.explainer.Inherit(cmp.Or(m.Stored, e.Time), e)
+	reject := e.Incomplete()
+	if reject == nil {
+		u.addComplete(e, inherits)
+		return hints, false
+	}
+	findings = slices.Insert(hints, 0, lint.IncompleteFinding(reject))
+	mayBeOlder := reject.NotInherited && e.Kind != event.ChatStarted
+	if !mayBeOlder || len(u.pending) == maxPending {
+		return findings, false
+	}
+	if c.filter.mayMatch(m) {
+		u.addSkipped(e, pendingRejection{where, findings})
+	}
+	return nil, true
+}
+
+func (u *unknownChats) addComplete(e *event.Event, inherited bool) {
+	if inherited {
+		u.inherited[e.Kind]++
+	}
+	if e.Kind != event.ChatStarted && e.Kind != event.MessageUser {
+		return
+	}
+	u.hasChat = true
+	u.pending = nil
+	id := xxhash.Sum64String(e.Chat)
+	isKnown, seen := u.isKnown[id]
+	if isKnown || len(u.isKnown) >= maxSeenMessages {
+		return
+	}
+	u.isKnown[id] = true
+	u.known++
+	if seen {
+		u.knownLate++
+	}
+}
+
+func (u *unknownChats) addSkipped(e *event.Event, rejection pendingRejection) {
+	u.skipped[e.Kind]++
+	if !u.hasChat {
+		u.pending = append(u.pending, rejection)
+		return
+	}
+	id := xxhash.Sum64String(e.Chat)
+	isKnown, seen := u.isKnown[id]
+	if isKnown {
+		u.contradicting[e.Kind]++
+	}
+	if !seen && len(u.isKnown) < maxSeenMessages {
+		u.isKnown[id] = false
+		u.strays[e.Kind]++
+	}
+}
+
+// rejectPending rejects the skipped events at the end of an input in which the mapping has completed no user's event.
+func (c *checker) rejectPending() {
+	if c.trial == nil || c.trial.unknown.hasChat {
+		return
+	}
+	clear(c.trial.unknown.skipped)
+	for _, p := range c.trial.unknown.pending {
+		c.checkEvent(p.where, eventfile.Message{}, &event.Event{}, p.findings)
+	}
+}
+
+// skippedEvents returns the number of events that were neither counted nor rejected, because their chats are unknown.
+func (c *checker) skippedEvents() (total int) {
+	if c.trial != nil {
+		for _, n := range c.trial.unknown.skipped {
+			total += n
+		}
+	}
+	return total
+}
+
+// summary returns a line about the skipped events, or "" if there are none.
+func (u *unknownChats) summary() string {
+	var counts []string
+	for _, kind := range slices.Sorted(maps.Keys(u.skipped)) {
+		counts = append(counts, fmt.Sprintf("%d of %d %s", u.skipped[kind], u.skipped[kind]+u.inherited[kind], kind))
+	}
+	if counts == nil {
+		return ""
+	}
+	return "These events cannot be counted, because no earlier event of their chat names the bot, channel and user: " +
+		strings.Join(counts, ", ") + ". That is normal only for chats that began before the first message read."
+}
+
+// warnings returns a sentence for each pattern that older chats do not explain.
+func (u *unknownChats) warnings(isBrief bool) (list []string) {
+	if u.knownLate >= minStrays && 2*u.knownLate > u.known {
+		list = append(list, fmt.Sprintf("in %d of %d chats, events arrive before the event that names the bot, channel and user, so the "+
+			"exporter rejects them; set those fields in each chat's first event, or yield empty for it", u.knownLate, u.known))
+	}
+	sharesIDs := u.contradicting[event.MessageUser] > 0
+	for _, kind := range event.Kinds() {
+		if n := u.contradicting[kind]; n >= minStrays && !sharesIDs {
+			list = append(list, fmt.Sprintf("%d events of type %s name another bot or channel than their chat, so the exporter rejects "+
+				"them; leave out both fields, so that they are inherited", n, kind))
+		}
+	}
+	for kind := range u.skipped {
+		if isBrief && u.inherited[kind] > 0 { // The input starts mid-chat, and may end before any new chat gets far.
+			return list
+		}
+	}
+	for _, kind := range slices.Sorted(maps.Keys(u.strays)) {
+		if u.strays[kind] < minStrays || u.inherited[kind] > 0 {
+			continue
+		}
+		advice := "set chat to the same ID as in the user's messages, or read more messages if those chats are older"
+		if kind == event.MessageUser {
+			advice = "set bot, channel and user in each chat's first event; a chat that has no user ID at all can use its own ID"
+		}
+		list = append(list, fmt.Sprintf("events of type %s never match a chat to inherit from, so the exporter rejects %s; %s",
+			kind, cli.Plural(u.skipped[kind], "event"), advice))
+	}
+	return list
+}
