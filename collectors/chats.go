@@ -59,6 +59,8 @@ func (a responder) String() string {
 	return [...]string{"", event.SenderBot.String(), event.SenderOperator.String(), ""}[min(a, 3)]
 }
 
+var fallbackSignal = required("fallbacks", "message.bot events with fallback", All(Fallbacks), fallbackMessages).inColumn("fallback")
+
 // KPIs of chats.
 var (
 	Chats = Number("Chats",
@@ -89,7 +91,7 @@ var (
 		"Percentage of bot messages that were fallbacks. A fallback is the reply that the bot sends when it does not understand the "+
 			"user.",
 		All(Fallbacks),
-		All(Messages).Is("sender", event.SenderBot)).optional().perChat(fallbackMessages, botMessages)
+		All(Messages).Is("sender", event.SenderBot)).requires(&fallbackSignal).perChat(fallbackMessages, botMessages)
 	TimeToAnswer = Mean("Average bot response time",
 		"Average time from a user's first unanswered message to the bot's reply.",
 		UnitSeconds, All(ResponseTime).Is("sender", answeredByBot)).formerly("Average time to the assistant's answer").

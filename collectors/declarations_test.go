@@ -62,7 +62,10 @@ func formatDeclarations(m *Module) string {
 }
 
 func formatKPI(m *Module, k KPI) string {
-	var labels, signals []string
+	var labels, signals, required []string
+	for _, s := range k.Requires {
+		required = append(required, s.Events)
+	}
 	for _, l := range k.GroupBy {
 		labels = append(labels, l.Name)
 	}
@@ -75,7 +78,7 @@ func formatKPI(m *Module, k KPI) string {
 	if k.Denominator.Series != nil {
 		formula += " / " + formatSeries(k.Denominator.Series)
 	}
-	options := formatNonZero("by", labels, "optional", k.Optional, "lookback", k.Lookback, "remark", k.Remark != "", "needs", signals)
+	options := formatNonZero("by", labels, "requires", required, "lookback", k.Lookback, "remark", k.Remark != "", "needs", signals)
 	for _, tally := range []*Tally{k.PerChat.Numerator, k.PerChat.Denominator} {
 		if tally != nil {
 			options += formatNonZero("tally", tally.Name, "itemized", tally.Item != nil)

@@ -29,6 +29,9 @@ var (
 		metric.EnumLabel[session.RatingSummary]("mix"))
 )
 
+var reviewableSignal = required("responses that are marked as reviewable", "message.bot events with reviewable",
+	All(ReviewableResponses), reviewableMessages).inferred()
+
 // KPIs of feedback. A response that was rated more than once is counted once, with its latest
 // rating.
 var (
@@ -47,7 +50,7 @@ var (
 		rated(event.Neutral)).perChat(neutralRatings, nil)
 	NoFeedback = Number("No feedback",
 		"Number of bot responses that users could have rated but did not.",
-		All(ReviewableResponses).Without(allRated)).remark("responses that could be rated but were not")
+		All(ReviewableResponses).Without(allRated)).remark("responses that could be rated but were not").requires(&reviewableSignal)
 	PositiveShare = Ratio("Positive feedback rate",
 		"Percentage of feedback ratings that are thumbs up, ignoring neutral ratings. If a user changes a rating, only the latest "+
 			"rating counts.",
@@ -68,7 +71,7 @@ var (
 	RatedShare = Ratio("Feedback response rate",
 		"Rated bot responses as a percentage of the responses that users could rate.",
 		allRated,
-		All(ReviewableResponses)).formerly("Rated responses")
+		All(ReviewableResponses)).formerly("Rated responses").requires(&reviewableSignal)
 	ChatsByRatings = Number("",
 		"Number of closed chats, grouped by the mix of positive and negative feedback ratings given during the chat.",
 		All(ChatsFeedback)).groupBy("Chats by feedback", ChatsFeedback.Label("mix"))

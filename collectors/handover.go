@@ -41,17 +41,23 @@ var (
 
 var waitBuckets = []float64{5, 15, 30, 60, 120, 300, 600, 1800, 3600}
 
+var (
+	requestSignal = required("handover requests", "handover.requested events", All(HandoverChats), firstRequests).inColumn("handover")
+	replySignal   = required("replies to handover requests", "handover.accepted or message.operator events",
+		All(HandoverWait).And(All(Messages).Is("sender", event.SenderOperator)), acceptedRequests, operatorMessages).inferred()
+)
+
 // KPIs of handover.
 var (
 	UsersHandoverRate = Ratio("Human handover rate",
 		"Percentage of active users who asked for a human agent at least once.",
 		All(HandoverUsers),
-		All(UsersActive)).remark("percentage of users")
+		All(UsersActive)).remark("percentage of users").requires(&requestSignal)
 	ChatsHandoverRate = Ratio("Chat handover rate",
 		"Percentage of chats in which the user asked for a human agent.",
 		All(HandoverChats),
 		All(ChatsStarted)).formerly("Handover rate of chats").remark("percentage of chats").primary().
-		perChat(chatsWithRequest, startedChats)
+		requires(&requestSignal).perChat(chatsWithRequest, startedChats)
 	ChatsWithRequests = Number("Chats with requests",
 		"Number of chats in which the user asked for a human agent at least once.",
 		All(HandoverChats))
@@ -75,7 +81,7 @@ var (
 	WaitingNow = Number("Waiting for a human agent",
 		"Number of open chats in which the user is still waiting for a human agent. Waits of more than one hour are not "+
 			"included.",
-		All(HandoverWaitingRecent)).formerly("Waiting now")
+		All(HandoverWaitingRecent)).formerly("Waiting now").requires(&replySignal)
 	WaitForOperator = Mean("Average handover wait time",
 		"Average time from a handover request until a human agent accepted it or sent a message. Requests that were never "+
 			"accepted are not included.",
@@ -84,7 +90,7 @@ var (
 		"Percentage of waits for a human agent in which the chat closed before an agent joined. Users who are still waiting are not "+
 			"included.",
 		All(HandoverUnanswered), All(HandoverWait).And(All(HandoverUnanswered))).formerly("Unanswered").
-		perChat(missedRequests, decidedRequests)
+		requires(&replySignal).perChat(missedRequests, decidedRequests)
 )
 
 // HandoverBaseline observes a chat when it starts, and its handover at the first request, because the chat may close hours later.
@@ -177,7 +183,7 @@ func newHandover(d deps) *Module {
 			signal("handover requests", All(HandoverRequests), HandoverChats, HandoverUsers, HandoverWait, HandoverUnanswered).
 				reveals(AspectHandover).inColumn("handover"),
 			// A chat log can mark handovers and yet omit everything that the human agents did.
-			signal("replies to handover requests", All(HandoverWait), HandoverUnanswered).hasDefault().inferred(),
+			signal(replySignal.Name, Count{}, HandoverWait, HandoverUnanswered).shownBy(replySignal.Evidence).hasDefault().inferred(),
 			userIDs(HandoverUsers),
 			fallbackMarks(DirectRequests.Numerator.And(RequestsAfterFailure.Numerator)),
 			onlyInEvents("clicks on the operator button", RequestsByButton.Numerator),

@@ -33,10 +33,9 @@ type KPI struct {
 	// is only created by the first failure. This applies to metrics with free-form labels, whose
 	// values are not known in advance.
 	MissingIsZero bool
-	// Optional marks a ratio of two counters whose numerator counts a signal that some senders
-	// cannot provide. For example, traces do not mark fallbacks. Dashboards show no value for such a
-	// KPI until a bot has sent the signal once, because 0% would look like a perfect result.
-	Optional bool
+	// Requires lists the signals without which the KPI would have a misleading value, such as 0% or 100%. The KPI is unknown for a
+	// bot that has never sent one of them on any channel, and totals leave that bot out. Alerts and recording rules ignore the list.
+	Requires []*Signal
 	// Bounds holds the minimum and maximum to which the KPI's value is clamped. A KPI based on
 	// ratings needs them, because a user who changes a rating from before the queried period could
 	// push the value out of range.
@@ -103,10 +102,10 @@ func (k KPI) AtEnd() bool { return k.Numerator.Series[0].AtEnd() }
 // Windowed reports whether the KPI is measured over a rolling window.
 func (k KPI) Windowed() bool { return k.Numerator.Series[0].Windowed() }
 
-// Where returns a copy of k that counts only the series in which the label has the given value.
+// Where returns a copy of k that counts only the series in which the label has one of the values.
 // Every metric that k reads must have the label.
-func (k KPI) Where(l metric.Label, value string) KPI {
-	m := Match{Label: l, Values: []string{value}}
+func (k KPI) Where(l metric.Label, values ...string) KPI {
+	m := Match{Label: l, Values: values}
 	k.PerChat = Quotient{}
 	k.Numerator.Series = restrict(k.Numerator.Series, m)
 	k.Denominator.Series = restrict(k.Denominator.Series, m)
@@ -274,8 +273,8 @@ func Mean(name, description string, unit Unit, count Count) KPI {
 // missingIsZero returns a copy of k that shows 0 if its numerator has no series yet. See [KPI.MissingIsZero].
 func (k KPI) missingIsZero() KPI { k.MissingIsZero = true; return k }
 
-// optional returns a copy of k with [KPI.Optional] set.
-func (k KPI) optional() KPI { k.Optional = true; return k }
+// requires returns a copy of k with [KPI.Requires] set.
+func (k KPI) requires(signals ...*Signal) KPI { k.Requires = signals; return k }
 
 // primary returns a copy of k that is marked as a main KPI, which reports show first.
 func (k KPI) primary() KPI { k.Primary = true; return k }

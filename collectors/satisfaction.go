@@ -38,6 +38,11 @@ func (s score) String() string {
 	return strconv.Itoa(int(s))
 }
 
+var (
+	surveySignal = required("CSAT survey offers", "csat.offered events", All(CSATOffered), surveys)
+	voteSignal   = required("CSAT ratings", "csat.submitted events", All(CSATScore), csatVotes).inColumn("csat")
+)
+
 // KPIs of satisfaction. A corrected CSAT rating is counted once, with its latest score.
 var (
 	AverageCSAT = KPI{Name: "CSAT score", Unit: UnitScore,
@@ -61,7 +66,8 @@ var (
 		All(CSATOffered))
 	ResponseRate = Ratio("Survey response rate",
 		"Percentage of customer satisfaction (CSAT) surveys that users answered.",
-		All(CSATScore), All(CSATOffered)).formerly("Response rate of surveys").lowIsBad().perChat(csatVotes, surveys)
+		All(CSATScore), All(CSATOffered)).formerly("Response rate of surveys").lowIsBad().
+		requires(&surveySignal, &voteSignal).perChat(csatVotes, surveys)
 
 	allVotes = NetChange(CSATVotes).withLegacy(All(CSATScore))
 )

@@ -1,6 +1,7 @@
 package collectors
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -16,6 +17,10 @@ type Signal struct {
 	// HasDefault is set if an event always has a value for the signal, even if it is only a default.
 	// Such a signal can be missing only from input that was not written as events, such as a chat log.
 	HasDefault bool
+
+	// These fields are set only for the signals in [KPI.Requires].
+	Events  string   // the events that supply the signal, as a plural noun
+	Tallies []*Tally // count the same events as Evidence
 
 	// These fields apply only to chat logs.
 	Columns  []string  // the columns that can supply the signal, as in the flag --column; the most usual column comes first
@@ -58,6 +63,43 @@ func signal(name string, evidence Count, others ...*metric.Def) Signal {
 	return s
 }
 
+// required returns a signal for [KPI.Requires].
+func required(name, events string, evidence Count, tallies ...*Tally) Signal {
+	return Signal{Name: name, Events: events, Evidence: evidence, Tallies: tallies}
+}
+
+// RequiredSignals returns the signals that any KPI of the modules requires.
+func RequiredSignals(modules []*Module) (list []*Signal) {
+	for _, m := range modules {
+		for i := range m.KPIs {
+			for _, s := range m.KPIs[i].Requires {
+				if !slices.Contains(list, s) {
+					list = append(list, s)
+				}
+			}
+		}
+	}
+	return list
+}
+
+// Senders holds the bots that have sent each signal.
+type Senders map[*Signal]map[string]bool
+
+// Lacks returns the first of the signals that the bot has never sent, or nil. It ignores the signals that have no entry.
+func (all Senders) Lacks(bot string, signals []*Signal) *Signal {
+	for _, s := range signals {
+		if bots, ok := all[s]; ok && !bots[bot] {
+			return s
+		}
+	}
+	return nil
+}
+
+// IgnoreColumns removes the signals that a chat log has in columns, because a column covers all bots in the log.
+func (all Senders) IgnoreColumns() {
+	maps.DeleteFunc(all, func(s *Signal, _ map[string]bool) bool { return s.Columns != nil })
+}
+
 // userIDs returns the signal for metrics that are meaningless unless the input tells users apart. It
 // has no evidence, because every chat has a user, even if the ID is only a substitute.
 func userIDs(metrics ...*metric.Def) Signal {
@@ -93,6 +135,8 @@ func labelSignal(name string, d *metric.Def, label string, defaultValue any) Sig
 }
 
 func (s Signal) reveals(a Aspect) Signal { s.Reveals = a; return s }
+
+func (s Signal) shownBy(evidence Count) Signal { s.Evidence = evidence; return s }
 
 func (s Signal) hasDefault() Signal { s.HasDefault = true; return s }
 

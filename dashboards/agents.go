@@ -12,7 +12,7 @@ var (
 		{"dropped", "user left", neutral}, {"failed", "failed", negative}}
 )
 
-const noAgent, noRun = "No recent data on AI agents", "No recent data on finished runs"
+const noAgent, noRun = "No agent.triggered events", "No agent.finished events"
 
 func agentsModule() module {
 	return module{

@@ -16,10 +16,10 @@ var (
 	}
 )
 
-const noFallback = "Not reported, or no bot messages"
+const noFallback = "No message.bot events with fallback"
 
 const noClosedChats, noStartedChats, noAnswer, noOutreach = "No recent data on closed chats", "No recent data on chats",
-	"No recent data on bot responses", "No recent data on outreach"
+	"No message.bot replies", "No message.bot events with proactive"
 
 func chatsModule() module {
 	return module{

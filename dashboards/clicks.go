@@ -13,7 +13,7 @@ var (
 		{"email", "Email", primary}, {"other", "Other", primary}}
 )
 
-const noClick = "No recent data on clicks"
+const noClick = "No element.clicked events"
 
 func clicksModule() module {
 	return module{

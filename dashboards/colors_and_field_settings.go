@@ -60,7 +60,6 @@ const (
 	comparisonValueNote = "\n\nThe caption has the value for the period under \"Compare with\", if the data covers all of that period."
 	comparisonLineNote  = "\n\nThe gray line shows the period under \"Compare with\"."
 	alertThresholdNote  = "\n\nThe dashed orange line is the alert's fixed threshold, which applies per bot and channel."
-	optionalNote        = "\n\nA bot that has never sent this signal has no rate, and is excluded from the rate of several bots."
 	thresholdNote       = "\n\nA colored value has crossed its threshold. A missing value can mean that the sample is too small."
 )
 

@@ -20,7 +20,7 @@ func customModule() module {
 
 func customBoard(b *board) {
 	b.filter(collectors.CustomKey, "Event", collectors.CustomEvents)
-	const none = "No recent data on custom events"
+	const none = "No custom events"
 	b.row(rangeRow)
 	b.line(8, b.bars("Custom events over time", "Number of custom events, by name.").
 		topSeries(collectors.CustomEvents, collectors.CustomKey).noValue(none))

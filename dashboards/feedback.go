@@ -13,7 +13,7 @@ var (
 	}
 )
 
-const noRating, noReviewable = "No ratings, or partial data", "No recent data on reviewable responses"
+const noRating, noReviewable = "No feedback.given events, or partial data", "No message.bot events with reviewable"
 
 func feedbackModule() module {
 	return module{

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
@@ -18,8 +17,7 @@ var (
 	handoverMethods = []labelStyle{{"takeover", "human takeover", primary}, {"ticket", "ticket", second}}
 )
 
-const noRequest, noTakeover, noAccepted = "No recent data on handover requests", "No recent data on takeover requests",
-	"No recent data on accepted requests"
+const noRequest, noAccepted = "No handover.requested events", "No handover.accepted events"
 
 func handoverModule() module {
 	return module{
@@ -27,7 +25,7 @@ func handoverModule() module {
 		description: "Shows how often users ask for a human agent and how long they wait. A user can ask for a takeover (a human agent " +
 			"joins the chat) or for a ticket.",
 		headlines: func(b *board) headlines {
-			rate := b.kpi(collectors.ChatsHandoverRate).noValue(noStartedChats)
+			rate := b.kpi(collectors.ChatsHandoverRate).noValue(noRequest)
 			return headlines{numbers: []*panel{rate}, trends: []*panel{b.handoverTrend()}, leads: true}
 		},
 	}
@@ -37,7 +35,7 @@ func (b *board) handoverTrend() *panel {
 	k, baseline := collectors.ChatsHandoverRate, collectors.HandoverBaseline
 	// Compared with the whole day, the opening hours of a help desk would be a peak every day.
 	peaks := b.ratePeaksBeyond(k, b.usualOver(baseline, peakWindow))
-	return b.rateTrendOver(k, baseline, smoothing).withPeaks(peakLine, "the rate", "usual", peaks).noValue(noStartedChats)
+	return b.rateTrendOver(k, baseline, smoothing).withPeaks(peakLine, "the rate", "usual", peaks).noValue(noRequest)
 }
 
 // longestWaitChart charts the wait of the user who has been waiting longest. It has no threshold line, because
@@ -49,39 +47,49 @@ func (b *board) longestWaitChart() *panel {
 		"who asked more than an hour earlier are not counted.")
 	scale := p.durationAxis(threshold)
 	wait := b.of(collectors.HandoverOldestRecentWait)
-	longest := wait.EachOver("max_over_time", promql.Interval+":1m").Max() // the step before each point
+	const step = promql.Interval + ":1m" // the step before each point
+	longest := b.scope.OfSenders(wait.EachOver("max_over_time", step), collectors.WaitingNow.Requires, step, "").Max()
 	return p.query("longest wait", false, "", scale.apply(longest), color(primary)).
-		latest("latest", scale.apply(wait.Each().Max())).
-		watchedBy(alert).noValue(noTakeover)
+		latest("latest", scale.apply(b.withHumanAgents(wait.Each()).Max())).
+		watchedBy(alert).noValue(noAccepted)
+}
+
+// withHumanAgents keeps the current values of the bots that report their human agents. The users of other bots seem to wait forever.
+func (b *board) withHumanAgents(gauge promql.Expr) promql.Expr {
+	return b.scope.OfSenders(gauge, collectors.WaitingNow.Requires, "5m", "")
+}
+
+// missedCount returns the numerator of the missed handover rate.
+func missedCount() collectors.KPI {
+	k := collectors.Number("Missed handovers", "", collectors.UnansweredRequests.Numerator)
+	k.Requires = collectors.UnansweredRequests.Requires
+	return k
 }
 
 // missedHandovers creates a tile with the rate of missed handovers, and their number as its caption.
 func (b *board) missedHandovers() *panel {
 	const missed = "missed handovers"
 	k := collectors.UnansweredRequests
-	return b.stat(k.Name, k.Description).set(units[k.Unit]...).
+	return b.stat(k.Name, k.Description+requiresNote(k)).set(units[k.Unit]...).
 		instant(thisPeriod, b.total(k)).
-		instant(missed, b.total(count(k.Numerator)).Func("round")).override("byName", missed, mapped(numberAs("$1 missed"))).
-		transform("joinByField", joinByTime).withCaption(missed).noValue(noTakeover)
+		instant(missed, b.total(missedCount()).Func("round")).override("byName", missed, mapped(numberAs("$1 missed"))).
+		transform("joinByField", joinByTime).withCaption(missed).noValue(noAccepted)
 }
 
 func handoverBoard(b *board) {
 	requests := countAll(collectors.HandoverRequests)
-	waiting := b.of(collectors.HandoverWaitingRecent)
-	// Show the number of waiting users only for bots that hand chats over to a live human agent. If
-	// a bot only creates tickets, no events report who is waiting, and 0 would be misleading.
-	inChat := func(by ...metric.Label) promql.Expr {
-		return b.of(collectors.HandoverRequests).Is(via, "takeover").Now().Sum(by...).Where(">", 0)
-	}
-	missed := countAll(collectors.HandoverUnanswered)
+	waiting := b.withHumanAgents(b.of(collectors.HandoverWaitingRecent).Now())
+	oldest := b.withHumanAgents(b.of(collectors.HandoverOldestRecentWait).Now())
+	missed := missedCount()
+	accepted := b.of(collectors.HandoverWait).Count().Increase(promql.Interval)
 	q := b.alertLimits[collectors.WaitForOperator.Name].Quantile
 
 	b.statusLine(b.stat("Waiting for a human agent", "Number of users who are waiting for a human agent to join their chat, and the "+
 		"longest current wait. Users who asked more than an hour ago are not counted, because they have probably "+
-		"left.").
-		instant("users", waiting.Now().Sum().And(inChat())).
-		instant("longest wait", b.of(collectors.HandoverOldestRecentWait).Now().Max().And(inChat()), units[collectors.UnitSeconds]...).
-		noValue(noTakeover).withWidth(5).atPresent())
+		"left."+requiresNote(collectors.WaitingNow)).
+		instant("users", waiting.Sum()).
+		instant("longest wait", oldest.Max(), units[collectors.UnitSeconds]...).
+		noValue(noAccepted).withWidth(5).atPresent())
 	b.alertCharts(
 		b.linkToBreakdowns(b.handoverTrend()).watchedBy("BotHandoverFell"),
 		b.quantileTrend("Handover wait time", "the time that users wait for a human agent", collectors.WaitForOperator).noValue(noAccepted),
@@ -89,12 +97,12 @@ func handoverBoard(b *board) {
 		b.lines("Accepted and missed handovers", "Number of waits for a human agent that ended. A handover is missed if the chat closed "+
 			"before a human agent joined.").
 			series("missed", b.perStep(missed), color(negative)).
-			series("accepted", b.perStep(countAll(collectors.HandoverWait)), color(neutral)).
-			watchedBy("BotHandoverUnanswered", "BotEventsMissing").noValue(noTakeover),
+			series("accepted", b.scope.OfSenders(accepted, missed.Requires, promql.Interval, "").Sum(), color(neutral)).
+			watchedBy("BotHandoverUnanswered", "BotEventsMissing").noValue(noAccepted),
 	)
 	b.line(tileHeight,
-		b.kpi(collectors.ChatsHandoverRate).noValue(noStartedChats),
-		b.kpi(collectors.UsersHandoverRate).noValue(noStartedChats),
+		b.kpi(collectors.ChatsHandoverRate).noValue(noRequest),
+		b.kpi(collectors.UsersHandoverRate).noValue(noRequest),
 		b.missedHandovers(),
 		b.multiStat("Human agent responsiveness", "How quickly human agents respond, on average.\n\n"+
 			"- **Handover wait time**: from a request for a human agent until an agent accepts it or sends a message.\n"+
@@ -127,7 +135,7 @@ func handoverBoard(b *board) {
 		kpi("Chats with requests", collectors.ChatsWithRequests, bar(primary)...).
 		kpi("Chat handover rate", collectors.ChatsHandoverRate).
 		kpi("Missed handovers", missed).
-		column("Waiting now", waiting.Now().Sum(botChannel...).And(inChat(botChannel...))).
+		column("Waiting now", waiting.Sum(botChannel...)).
 		quantileColumn("Wait time, "+percentileName(q), q, collectors.WaitForOperator).
 		sortBy("Chats with requests").noValue(noStartedChats))
 }

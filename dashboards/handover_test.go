@@ -1,49 +1,56 @@
 package dashboards
 
 import (
-	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
-	"github.com/grafana/grafana-foundation-sdk/go/prometheus"
-	"github.com/prometheus/prometheus/model/labels"
-	"github.com/prometheus/prometheus/promql"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// If all of a bot's handover requests are tickets, as with events derived from traces, the number
-// of waiting users is unknown. No panel may show it as 0.
-func TestWaitingNowIsUnknownWithOnlyTickets(t *testing.T) {
+// The bot "partial" reports no human agents, and "tickets" has no takeovers either. The help desk of "stopped" last accepted a request
+// before the range and on another channel. An agent of "writes" once wrote unasked.
+func TestMissedAndWaitingUsersAreUnknownWithoutHumanAgents(t *testing.T) {
+	growth := map[string]float64{}
+	for bot, missed := range map[string]float64{"full": 1, "partial": 1, "stopped": 1, "writes": 1, "tickets": 0} {
+		for _, name := range []string{"unanswered_total", "waiting_recent", "oldest_recent_wait_seconds"} {
+			growth[`bot_handover_`+name+`{bot="`+bot+`"}`] = missed
+		}
+		growth[`bot_handover_wait_seconds_count{bot="`+bot+`"}`] = 0
+		growth[`bot_messages_total{sender="user",bot="`+bot+`"}`] = 10
+	}
+	growth[`bot_handover_wait_seconds_count{bot="full"}`] = 9
+	h, end := hourlyHistory(t, 3, growth)
+	h.Load(t, time.Hour, `bot_handover_wait_seconds_count{job="j",channel="voice",bot="stopped"} 0 1x71`)
+	h.Load(t, time.Hour, `bot_messages_total{job="j",channel="web",bot="writes",sender="operator"} 0 1x71`)
 	boards := allDashboards(t)
-	panels := boards[slices.IndexFunc(boards, func(d Dashboard) bool { return d.UID == "bot-handover" })].Panels
-	waiting := panels[slices.IndexFunc(panels, func(p Panel) bool { return *p.Title == "Waiting for a human agent" })]
-	table := panels[slices.IndexFunc(panels, func(p Panel) bool { return *p.Title == "Bots and channels" })]
-	for via, want := range map[string][]float64{"takeover": {0}, "ticket": nil} {
-		t.Run(via, func(t *testing.T) {
-			var data promtest.History
-			for name, value := range map[string]float64{"bot_handover_requests_total": 5, "bot_handover_waiting_recent": 0, "bot_handover_oldest_recent_wait_seconds": 0} {
-				set := []string{"__name__", name, "job", "x", "bot", "shop", "channel", "web"}
-				if value > 0 {
-					set = append(set, "cause", "direct", "via", via)
-				}
-				data = append(data, promql.Series{Metric: labels.FromStrings(set...), Floats: []promql.FPoint{{T: 0, F: value}}})
+	shown := func(title, bots string) map[string]float64 {
+		p := findPanel(t, boards, "bot-handover", title)
+		lines := map[string]float64{}
+		for _, q := range p.Queries() {
+			query := strings.ReplaceAll(selectBots(q.Expr, bots), "${channel:regex}", "web")
+			for _, s := range h.At(t, View{Range: day, Step: 3 * time.Hour, End: end}.Fill(query), end) {
+				lines[*q.LegendFormat] = s.F
 			}
-			shown := func(query string) (values []float64) {
-				for _, s := range data.At(t, view.Fill(query), time.Unix(1, 0)) {
-					values = append(values, s.F)
-				}
-				return values
-			}
-			for _, q := range waiting.Queries() {
-				require.Equal(t, want, shown(q.Expr), "%s: %s", via, q.Expr)
-			}
-			column := slices.IndexFunc(table.Queries(), func(q *prometheus.Dataquery) bool { return *q.LegendFormat == "Waiting now" })
-			require.Equal(t, want, shown(table.Queries()[column].Expr), via)
-		})
+		}
+		return lines
+	}
+	for bots, want := range map[string]struct{ rate, bots float64 }{
+		"full": {0.1, 1}, "full|partial": {0.1, 1}, "stopped": {1, 1}, "writes": {1, 1}, ".*": {0.25, 3},
+	} {
+		tile := map[string]float64{thisPeriod: want.rate, "missed handovers": 24 * want.bots}
+		assert.InDeltaMapValues(t, tile, shown("Missed handover rate", bots), 1e-9, bots)
+		assert.Equal(t, map[string]float64{"users": 72 * want.bots, "longest wait": 72}, shown("Waiting for a human agent", bots), bots)
+	}
+	for _, title := range []string{
+		"Missed handover rate", "Waiting for a human agent", "Longest open wait", "Accepted and missed handovers", "Bots and channels",
+	} {
+		assert.Empty(t, shown(title, "partial|tickets"), title)
+		assert.NotEmpty(t, shown(title, "stopped"), title)
 	}
 }
 

@@ -55,6 +55,18 @@ func windowSuffix(k collectors.KPI) string {
 	return ""
 }
 
+// requiresNote returns a paragraph for a panel's description that names the events that a KPI requires, if any.
+func requiresNote(k collectors.KPI) string {
+	if k.Requires == nil {
+		return ""
+	}
+	var events []string
+	for _, s := range k.Requires {
+		events = append(events, s.Events)
+	}
+	return fmt.Sprintf("\n\n%q includes a bot only once it has sent %s.", k.Name, strings.Join(events, " and "))
+}
+
 // lowerFirst converts the first letter of a name to lower case, unless the name starts with an
 // acronym.
 func lowerFirst(name string) string {

@@ -28,9 +28,7 @@ func (b *board) kpi(k collectors.KPI) *panel {
 	if k.Windowed() {
 		*p.Description += rollingWindowNote
 	}
-	if k.Optional {
-		*p.Description += optionalNote
-	}
+	*p.Description += requiresNote(k)
 	*p.Description += comparisonValueNote
 
 	reliable := b.scope

@@ -136,9 +136,7 @@ func (b *board) rateTrendOver(k collectors.KPI, baseline *collectors.Baseline, w
 	} else {
 		p.withUsual(k, baseline)
 	}
-	if k.Optional {
-		*p.Description += optionalNote
-	}
+	*p.Description += requiresNote(k)
 	if l, ok := b.limitOf(k); ok && k.LowIsBad {
 		// Such a rate is normally high, so an axis from 0 would flatten its changes.
 		p.set(anyMinimum()).chart(func(c *timeseries.FieldConfig) {

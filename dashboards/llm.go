@@ -10,7 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-const noModelCall, noCost = "No recent data on LLM calls", "Needs costs or a price list"
+const noModelCall, noCost = "No llm.called events", "Needs llm.called with cost or a price list"
 
 // providerModel lists the labels that identify a model. Several providers can host the same model.
 var providerModel = []metric.Label{collectors.Provider, collectors.Model}
@@ -55,7 +55,7 @@ func llmBoard(b *board) {
 	b.statusLine()
 	shared := sharedPanelsFor(b)
 	errorRate := b.errorRateChart("Error rate by bot and model", "Percentage of LLM calls that failed, for each bot, provider and model.",
-		collectors.LLMErrorBaseline, providerModel...).noValue("No failed LLM calls")
+		collectors.LLMErrorBaseline, providerModel...).noValue("No llm.called events with error")
 	charts := ofType(shared, "timeseries")
 	top := min(1, len(charts)) // a second shared chart goes below the first
 	calls := b.lines("LLM calls over time", "Number of LLM calls, including failed calls.").

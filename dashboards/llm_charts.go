@@ -69,7 +69,7 @@ func (b *board) errorsChart() *panel {
 		"- **Purple**: rate limit and quota errors.\n"+
 		"- **Blue**: invalid requests.\n"+
 		"- **Orange**: other errors, such as failures at the LLM provider.").
-		series(legendOf(collectors.Error), failed.Where(">", 0)).set(shades(negative)).noValue("No recent data on failed calls")
+		series(legendOf(collectors.Error), failed.Where(">", 0)).set(shades(negative)).noValue("No llm.called events with error")
 	for _, kind := range []labelStyle{{value: "/^4|context|invalid/i", color: primary}, {value: "/timeout|deadline/i", color: third},
 		{value: "/429|limit|quota/i", color: second}} {
 		p.override("byRegexp", kind.value, shades(kind.color))

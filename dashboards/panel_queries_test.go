@@ -62,7 +62,8 @@ func TestQueriesAreShort(t *testing.T) {
 			return
 		}
 		value, _, _ := strings.Cut(q.Expr, "\nand on () last_over_time(") // the check for a complete earlier period is on its own line
-		require.LessOrEqual(t, len(value), 400, where)
+		const perSenderFilter = 130                                       // a filter keeps the bots that send the events for a KPI
+		require.LessOrEqual(t, len(value), 400+perSenderFilter*strings.Count(value, "and on (bot) "), where)
 	})
 }
 

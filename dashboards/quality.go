@@ -21,7 +21,7 @@ func qualityBoard(b *board) {
 	all := collectors.AllEvaluations
 	looked := all.Numerator.Is(judge.Name, v.Evaluator)
 	settled := share("Verified resolution rate", looked.Is(judgment.Name, v.Label), looked)
-	const noCheck, noEvaluation, scoreOnly = "No recent data on guardrails", "No recent data on evaluations", "(score only)"
+	const noCheck, noEvaluation, scoreOnly = "No guardrail.checked events", "No evaluation.given events", "(score only)"
 
 	checks := b.table("Guardrails", "Number of safety checks that each guardrail ran on user input and on LLM output.\n\n"+
 		"- **Flag rate**: percentage of checks that found a problem but let the message through.\n"+
@@ -47,7 +47,7 @@ func qualityBoard(b *board) {
 			series(evaluator+", "+comparedWith, b.trailing(collectors.AverageEvaluationScore, smoothing, compareOffset, collectors.Evaluator),
 				faint()...).
 			set(unit(unitPlain), axisMax(1)).watchedBy("BotEvaluationScoreDropped").
-			noValue("No scores, or too few to chart"),
+			noValue("Too few evaluation.given events with score"),
 	)
 	b.line(10,
 		b.table("Evaluations", "Number of times that each evaluator gave each label to a chat or response. The percentages add up to "+

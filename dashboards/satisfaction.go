@@ -9,7 +9,7 @@ import (
 // Texts for panels without data. Ratings can be missing for two reasons, and noVote mentions both.
 // Either no user gave a rating, or the time range starts before the upgrade that added the gauges of
 // ratings.
-const noVote, noSurvey = "No ratings, or partial data", "No recent data on surveys"
+const noVote, noSurvey = "No csat.submitted events, or partial data", "Needs csat.offered and csat.submitted"
 
 var scores = []labelStyle{
 	{"1", "1 – very unsatisfied", negative}, {"2", "2", warning}, {"3", "3", neutral}, {"4", "4", primary},

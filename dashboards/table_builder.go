@@ -122,9 +122,7 @@ func (p *panel) kpi(title string, k collectors.KPI, fields ...field) *panel {
 	if l, ok := p.board.limitOf(k); ok {
 		s.MinCount = l.minCount
 	}
-	if k.Optional {
-		*p.Description += optionalNote
-	}
+	*p.Description += requiresNote(k)
 	return p.column(title, s.KPI(k, promql.Range, "", p.keys...), fields...)
 }
 

@@ -20,7 +20,7 @@ func topicsModule() module {
 }
 
 func topicsBoard(b *board) {
-	const none = "No recent data on topics"
+	const none = "No closed chats with data.topic"
 	b.filter(collectors.Topic, "Topic", collectors.TopicChats)
 	chats := outcomeCounts{collectors.ChatsWithTopic.Numerator}
 	ranking := b.topicTable(chats)
@@ -44,7 +44,7 @@ func (b *board) topicHandoverTrend() *panel {
 		latest(latestPoint+", "+legendOf(topic), handovers, notInLegend())
 	p.withRankedLegend("Max", "max", "lastNotNull")
 	options[timeseries.Options](p).Legend.Placement = common.LegendPlacementBottom // the chart is narrow
-	return p.noValue("No handovers with a topic. Exporters up to version 0.7.0 did not count them.")
+	return p.noValue("No handover.requested events in chats with data.topic")
 }
 
 // topicFields names the fields from which the tables of topics are calculated.

@@ -35,7 +35,11 @@ func TestEmptyPanelListIsUpToDate(t *testing.T) {
 	full, panels := day.without(emptypanels.Need{}), allPanels(t)
 	var needs []emptypanels.Need
 	for _, n := range candidates() {
-		if n.Dashboards = degradedPanels(panels, full, day.without(n)); len(n.Dashboards) > 0 {
+		before := full
+		if n.OtherKind != "" { // the panels that need only the other kind are listed there
+			before = day.without(emptypanels.Need{Kind: n.OtherKind})
+		}
+		if n.Dashboards = degradedPanels(panels, before, day.without(n)); len(n.Dashboards) > 0 {
 			needs = append(needs, n)
 		}
 	}
@@ -44,15 +48,15 @@ func TestEmptyPanelListIsUpToDate(t *testing.T) {
 	golden.Generated(t, needsFile, string(text)+"\n")
 }
 
-// fallbackFields maps a field to another field from which it can be derived.
-var fallbackFields = map[string]string{"device": "user_agent", "browser": "user_agent"}
+// alternatives maps a field or an event kind to another from which it can be derived.
+var alternatives = map[string]string{"device": "user_agent", "browser": "user_agent", "handover.accepted": "message.operator"}
 
 // candidates returns everything that the test removes: each event kind followed by its optional
 // fields, and then the fields that are optional in all kinds.
 func candidates() []emptypanels.Need {
 	var list, common []emptypanels.Need
 	for _, k := range event.Kinds() {
-		list = append(list, emptypanels.Need{Kind: k.String()})
+		list = append(list, emptypanels.Need{Kind: k.String(), OtherKind: alternatives[k.String()]})
 		for _, f := range event.Fields() {
 			path, ok := strings.CutPrefix(f.Path(), "data.")
 			// This test looks for panels that become empty, so it skips the field "scale", which is
@@ -63,7 +67,7 @@ func candidates() []emptypanels.Need {
 			}
 			if !slices.ContainsFunc(event.Kinds(), func(k event.Kind) bool { return !f.On(k) || f.Required(k) }) {
 				if k == event.ChatStarted {
-					common = append(common, emptypanels.Need{Field: path, Alternative: fallbackFields[path]})
+					common = append(common, emptypanels.Need{Field: path, Alternative: alternatives[path]})
 				}
 				continue
 			}
@@ -114,7 +118,7 @@ func (d simulatedTraffic) without(n emptypanels.Need) visibleValues {
 	decoder := event.NewDecoder(event.Config{})
 	for i := range d.events {
 		e := d.events[i]
-		if n.Kind == e.Kind.String() && n.Field == "" {
+		if n.Field == "" && (n.Kind == e.Kind.String() || n.OtherKind == e.Kind.String()) {
 			continue
 		}
 		if n.Field != "" && (n.Kind == "" || n.Kind == e.Kind.String()) {
@@ -179,8 +183,9 @@ func counts(f metric.Family, now int64) []float64 {
 type panelInputs struct {
 	board, title string
 	metrics      []*metric.Def
-	groups       []string   // labels that the queries group by
-	selects      [][]string // each entry is a label followed by the values that a matcher selects
+	signals      []*collectors.Signal // the signals for whose senders the queries are filtered
+	groups       []string             // labels that the queries group by
+	selects      [][]string           // each entry is a label followed by the values that a matcher selects
 }
 
 var (
@@ -188,7 +193,25 @@ var (
 	matcherPattern  = regexp.MustCompile(`\b([a-z_]+)=~?"([^"]+)"`)
 )
 
+var requiredSignals = collectors.RequiredSignals(collectors.Catalog())
+
+// losesSignal reports whether all evidence for one of the panel's signals is missing.
+func (p *panelInputs) losesSignal(part visibleValues) bool {
+	isVisible := func(s collectors.Series) bool {
+		if s.Where == nil {
+			return part[s.Metric][[2]string{}]
+		}
+		return part[s.Metric][[2]string{s.Where[0].Label.Name, s.Where[0].Values[0]}]
+	}
+	return slices.ContainsFunc(p.signals, func(s *collectors.Signal) bool { return !slices.ContainsFunc(s.Evidence.Series, isVisible) })
+}
+
 func (p *panelInputs) addQuery(query string) {
+	for _, s := range requiredSignals {
+		if strings.Contains(query, "max_over_time("+s.Evidence.Series[0].Metric.Name) {
+			p.signals = append(p.signals, s)
+		}
+	}
 	for _, m := range groupingPattern.FindAllStringSubmatch(query, -1) {
 		p.groups = append(p.groups, strings.Split(m[1], ", ")...)
 	}
@@ -251,7 +274,7 @@ func degradedPanels(panels []panelInputs, full, part visibleValues) []emptypanel
 	var boards []emptypanels.Dashboard
 	for i := range panels {
 		p := &panels[i]
-		if !slices.ContainsFunc(p.metrics, func(d *metric.Def) bool { return p.lacks(full[d], part[d]) }) {
+		if !p.losesSignal(part) && !slices.ContainsFunc(p.metrics, func(d *metric.Def) bool { return p.lacks(full[d], part[d]) }) {
 			continue
 		}
 		if last := len(boards) - 1; last < 0 || boards[last].Title != p.board {

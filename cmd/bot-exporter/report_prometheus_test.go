@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -226,4 +227,23 @@ func TestReportListsFiredAlerts(t *testing.T) {
 	require.Regexp(t, `11 Mar (07:55|08:00), 11 Mar (11:55|12:00)`, text, "the HTML report says when an alert started")
 	text, _ = runReport(t, "", "--from=2026-03-12", "--to=2026-03-12", "--prometheus.url="+p.URL())
 	require.NotContains(t, text, "ALERTS")
+}
+
+// The bot "partial" never reports its help desk. The help desk of "stopped" accepts a request only before Prometheus has samples.
+func TestReportFromPrometheusLeavesOutBotsThatNeverReportHumanAgents(t *testing.T) {
+	proctest.Tool(t, "PROMETHEUS")
+	var script commandtest.Script
+	script.Add(commandtest.ScriptStart, "stopped", "handover.requested", "handover.accepted", "chat.ended")
+	for day := range 5 {
+		noon := commandtest.ScriptStart.AddDate(0, 0, day).Add(12 * time.Hour)
+		script.Add(noon, "full", "handover.requested", "message.operator", "chat.ended")
+		script.Add(noon, "partial", "handover.requested", "chat.ended")
+		script.Add(noon, "stopped", "handover.requested", "chat.ended")
+	}
+	p := backfilledPrometheus(t, testutil.TempFile(t, "events.ndjson", script.String()), "--from=2025-12-02T00:00:00Z")
+	for bot, want := range map[string]string{"": "0.5,0.5", "full": "0.0,0.0", "partial": ",", "stopped": "1.0,1.0"} {
+		text, _ := runReport(t, "", "--prometheus.url="+p.URL(), "--from=2025-12-04", "--to=2025-12-04", "--format=csv", "--bot="+bot)
+		require.Contains(t, text, "Handover,Unanswered,ratio,"+want+"\r\n", bot)
+		require.Contains(t, text, "Chats,Fallback rate,ratio,,\r\n", bot)
+	}
 }

@@ -43,7 +43,7 @@ func (s Scope) KPI(k collectors.KPI, w, ago Window, by ...metric.Label) Expr {
 }
 
 func (s Scope) kpi(k collectors.KPI, w, ago Window, by []metric.Label) Expr {
-	part := s.Count(k.Numerator, w, ago, by...)
+	part := s.count(k.Numerator, k.Requires, w, ago, by)
 	if len(k.Denominator.Series) == 0 {
 		if first := k.Numerator.Series[0]; len(k.Numerator.Series) > 1 || first.Read == collectors.ReadChange {
 			return part.Func("clamp_min", 0)
@@ -97,20 +97,28 @@ func (s Scope) withoutVariables() Scope {
 // Count returns a query for a count over a window. The parameter "ago" is an optional offset into
 // the past.
 func (s Scope) Count(c collectors.Count, w, ago Window, by ...metric.Label) Expr {
+	return s.count(c, nil, w, ago, by)
+}
+
+// count is like Count, but includes only the bots that have sent the signals.
+func (s Scope) count(c collectors.Count, signals []*collectors.Signal, w, ago Window, by []metric.Label) Expr {
 	var sum Expr
 	for i, from := range c.Series {
-		series := s.Series(from)
-		if ago != "" {
-			series = series.Ago(ago)
-		}
+		series := s.Series(from).Ago(ago)
+		ofSenders := func(e Expr) Expr { return s.OfSenders(e, unproven(signals, from), w, ago).Sum(by...) }
 		var e Expr
-		if from.Read == collectors.ReadChange {
-			e = series.Delta(w).Sum(by...)
+		switch {
+		case from.Read == collectors.ReadChange:
+			e = ofSenders(series.Delta(w))
 			if s.Historical && from.Legacy != nil {
 				e = e.Unless(s.upgradedWithin(w, by)).Or(s.Count(collectors.Count{Series: from.Legacy}, w, ago, by...))
 			}
-		} else {
+		case !from.AtEnd():
+			e = ofSenders(series.Increase(w))
+		case s.Historical:
 			e = series.In(w, by...)
+		default:
+			e = ofSenders(series.Now())
 		}
 		switch {
 		case i == 0:

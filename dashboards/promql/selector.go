@@ -42,7 +42,7 @@ type Scope struct {
 	// Installation lists the target labels that identify an installation, so that queries can group by them.
 	Installation []metric.Label
 	// HideUnknown omits the KPI values that would mislead a reader. These are the values of bots that
-	// do not report an optional KPI, and of earlier periods that the data covers only in part.
+	// lack a signal that a KPI requires, and of earlier periods that the data covers only in part.
 	HideUnknown bool
 	// Historical enables slower queries that cope with gaps in past data, which reports need. They
 	// find unique users even if an exporter was down at the end of the period. They also count
@@ -221,9 +221,11 @@ func (s Selector) withSuffix(suffix string) Selector {
 	return s
 }
 
-// Ago shifts the selector into the past by the given offset.
+// Ago shifts the selector into the past by the given offset, which may be empty.
 func (s Selector) Ago(w Window) Selector {
-	s.offset = " offset " + string(w)
+	if w != "" {
+		s.offset = " offset " + string(w)
+	}
 	return s
 }
 

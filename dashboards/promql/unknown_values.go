@@ -8,21 +8,33 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// SampleSize returns a query for a KPI's denominator. If the KPI is optional, it includes only the
-// bots that had reported the signal by the end of the window. Other bots would dilute the ratio.
+// SampleSize returns a query for a KPI's denominator.
 func (s Scope) SampleSize(k collectors.KPI, w, ago Window, by ...metric.Label) Expr {
-	if !k.Optional || !s.HideUnknown {
-		return s.Count(k.Denominator, w, ago, by...)
+	return s.count(k.Denominator, k.Requires, w, ago, by)
+}
+
+// OfSenders keeps the series of the bots that had sent all of the signals by the end of the window. The counters are cumulative, so
+// a bot that has stopped sending a signal still counts.
+func (s Scope) OfSenders(e Expr, signals []*collectors.Signal, w, ago Window) Expr {
+	if !s.HideUnknown {
+		return e
 	}
-	all := s.Series(k.Denominator.Series[0])
-	// A report on any channel shows that the bot's code sends the signal, so the variables do not apply.
-	signal := s.withoutVariables().Series(k.Numerator.Series[0])
-	if ago != "" {
-		all = all.Ago(ago)
-		signal = signal.Ago(ago)
+	for _, signal := range signals {
+		var evidence []Expr
+		for _, from := range signal.Evidence.Series {
+			// An event on any channel shows that the bot's code sends the signal, so the variables do not apply.
+			evidence = append(evidence, s.withoutVariables().Series(from).Ago(ago).EachOver("max_over_time", w).Where(">", 0))
+		}
+		senders := Union(evidence...)
+		senders.defs = nil // the evidence is not one of the metrics that the query shows
+		e = e.And(senders, metric.Bot)
 	}
-	reporting := signal.EachOver("last_over_time", w).Where(">", 0)
-	return all.Increase(w).And(reporting, metric.Bot).Sum(by...)
+	return e
+}
+
+// unproven returns the signals for which the series is no evidence. A bot that lacks any other signal adds only 0 to a sum.
+func unproven(signals []*collectors.Signal, from collectors.Series) []*collectors.Signal {
+	return slices.DeleteFunc(slices.Clone(signals), func(s *collectors.Signal) bool { return s.Evidence.Series[0].Metric == from.Metric })
 }
 
 // ifComplete hides a KPI's value for an earlier period if the data begins after the start of that

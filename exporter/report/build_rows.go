@@ -200,7 +200,7 @@ func (b *builder) number(c cell, absent float64, missing *collectors.Signal) flo
 	case isRolling(&b.query.KPIs[c.kpi]) && b.result.windows.lacks(b.query.UserWindow, b.query.Spans[c.span]):
 		b.missingWindow = b.query.UserWindow
 		return math.NaN()
-	case missing != nil:
+	case missing != nil && b.result.file != nil:
 		return b.result.file.withoutSignal(v, b.query.KPIs[c.kpi].Unit)
 	default:
 		return v

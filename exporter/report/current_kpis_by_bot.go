@@ -13,7 +13,11 @@ import (
 func CurrentByBot(families []metric.Family, now time.Time, windows []time.Duration, kpis ...collectors.KPI) (*Sheet, error) {
 	needed := map[*metric.Def]bool{}
 	for i := range kpis {
-		for _, s := range slices.Concat(kpis[i].Numerator.Series, kpis[i].Denominator.Series) {
+		read := kpis[i].Numerator.And(kpis[i].Denominator)
+		for _, signal := range kpis[i].Requires {
+			read = read.And(signal.Evidence)
+		}
+		for _, s := range read.Series {
 			needed[s.Metric] = true
 		}
 	}

@@ -47,7 +47,7 @@ func (r *Report) countedNothing(m *collectors.Module) bool {
 			continue
 		}
 		hasRows = true
-		if row.unknown() && r.result.file == nil { // The row explains that events have expired.
+		if r.hasExpired(row) { // The row explains that events have expired.
 			return false
 		}
 		if k := r.kpiOf(row); k == nil || showsEvents(m, k, row) {

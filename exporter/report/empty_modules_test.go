@@ -72,6 +72,7 @@ func TestSectionStaysIfAnythingWasCounted(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var l chatLog
+			l.exchange(logStart, "shop", "a", event.Event{Kind: event.CSATSubmitted, Score: 5}) // makes the response rate known
 			for day := range 4 {
 				if at := logStart.AddDate(0, 0, day); day == c.day {
 					l.exchange(at, "shop", "a", c.event)

@@ -74,6 +74,9 @@ func (e *evaluator) evaluate(result *Result) error {
 	if err := e.err(); err != nil {
 		return err
 	}
+	for _, l := range e.ledgers {
+		l.senders = result.senders
+	}
 	result.Summary = result.ofSameInput()
 	result.Tables = result.ofSameInput()
 	result.Events = result.ofSameInput()

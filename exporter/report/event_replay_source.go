@@ -169,7 +169,10 @@ func (e *Events) describeInput(set *collectors.Set, until time.Time, result *Res
 		}
 	}
 	result.Pairs = pairsOf(set.Families())
-	result.handovers = BotsWithHandovers(set.Families())
+	result.senders = sendersIn(set.Families())
+	if e.ChatLog != nil {
+		result.senders.IgnoreColumns()
+	}
 	if e.FromFile || e.ChatLog != nil {
 		result.file = e.describeFile(set, result.Pairs)
 	}

@@ -114,9 +114,14 @@ func (r *Report) expiryNote() string {
 // omitsExpired reports whether any row has no value because events have expired.
 func (r *Report) omitsExpired() bool {
 	for i := range r.Rows {
-		if r.Rows[i].unknown() {
+		if r.hasExpired(&r.Rows[i]) {
 			return true
 		}
 	}
 	return false
+}
+
+// hasExpired reports whether a row is unknown because events have expired, and not because its bots never send them.
+func (r *Report) hasExpired(row *Row) bool {
+	return row.unknown() && r.result.file == nil && row.missing.Events == ""
 }

@@ -152,9 +152,9 @@ func TestEventFileChangesOnlyZerosToUnknown(t *testing.T) {
 			require.Equal(t, formatPlain(want.Value), formatPlain(got.Value), want.Name())
 		}
 	}
-	requireValues(t, stream, map[string]string{"Chat handover rate": "0", "Fallback rate": "0"})
+	requireValues(t, stream, map[string]string{"Chat handover rate": "", "Fallback rate": "", "Average bot response time": "0"})
 	requireValues(t, file, map[string]string{"Chat handover rate": "", "Fallback rate": "", "Chats without requests": "6",
-		"Abandonment rate": "0", "User messages by input type: voice": "0"})
+		"Average bot response time": "", "Abandonment rate": "0", "User messages by input type: voice": "0"})
 }
 
 func TestLastChatsCountInThePeriodInWhichTheFileEnds(t *testing.T) {

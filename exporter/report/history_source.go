@@ -65,7 +65,7 @@ func (h *HistorySource) Read(ctx context.Context, q *Query) (*Result, error) {
 	if r.result.Coverage[0].From.After(first) {
 		r.result.Coverage = slices.Insert(r.result.Coverage, 0, timetext.TimeRange{From: first, To: first})
 	}
-	r.findHandovers(skipped)
+	r.findSenders(skipped)
 	return r.finish()
 }
 

@@ -93,7 +93,7 @@ var twoDaysFigures = []struct {
 	{"No feedback", 5 - 4, 4 - 2, 9 - 6, []string{"1", "2", "-50%"}},
 	// Ratios.
 	{"Chat handover rate", 3.0 / 5, 1.0 / 4, 4.0 / 9, []string{"60.0%", "25.0%", "+35.0 pp"}},
-	{"Fallback rate", 1.0 / 5, 1.0 / 4, 2.0 / 9, []string{"20.0%", "25.0%", "-5.0 pp"}},
+	{"Fallback rate", 1.0 / 2, 1.0 / 3, 2.0 / 5, []string{"50.0%", "33.3%", "+16.7 pp"}}, // only shop reports fallbacks
 	{"Positive feedback rate", 1.0 / 4, 1.0 / 2, 2.0 / 6, []string{"25.0%", "50.0%", "-25.0 pp"}},
 	{"Satisfaction rate", 2.0 / 3, 1.0 / 2, 3.0 / 5, []string{"66.7%", "50.0%", "+16.7 pp"}},
 	// Averages.
@@ -228,7 +228,7 @@ func TestCurrentFiguresAreCorrectPerBot(t *testing.T) {
 		"Chats":                     {"shop": 3 + 2, "bank": 1 + 3},
 		"LLM cost by currency: EUR": {"shop": 1 + 0.5, "bank": 1 + 1},
 		"Chats without requests":    {"shop": 5 - 3, "bank": 4 - 1},
-		"Fallback rate":             {"shop": 2.0 / 5, "bank": 0},
+		"Fallback rate":             {"shop": 2.0 / 5, "bank": nan},
 		"CSAT score":                {"shop": (2 + 4 + 5 + 4) / 4.0, "bank": 3},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -13,9 +13,10 @@ import (
 // ledger computes KPIs for time spans while events are replayed. It takes a snapshot of the metrics
 // at the start and end of each span, and derives the KPIs from those snapshots.
 type ledger struct {
-	clock func() int64 // returns the time that the replay has reached, in Unix nanoseconds
-	q     *Query
-	terms []term
+	clock   func() int64 // returns the time that the replay has reached, in Unix nanoseconds
+	q       *Query
+	terms   []term
+	senders collectors.Senders // must be set before KPIs are evaluated
 	// parts holds two lists for each KPI: the operands of its numerator and the operands of its
 	// denominator. Each operand is an index into terms.
 	parts          [][2][]int
@@ -30,8 +31,8 @@ type ledger struct {
 	err            error // set once the report has turned out to be too large; all later snapshots are empty
 }
 
-// snapshot holds metric values at one moment. For each operand of a KPI formula (see ledger.terms), it has the sums of
-// the groups that existed at that moment (see term.groups). An operand that is not needed at that moment has no sums.
+// snapshot holds metric values at one moment. For each operand of a KPI formula (see ledger.terms), it has the sums
+// that existed at that moment (see term.slots). An operand that is not needed at that moment has no sums.
 type snapshot [][]float64
 
 func newLedger(families []metric.Family, q *Query) *ledger {
@@ -43,6 +44,7 @@ func newLedger(families []metric.Family, q *Query) *ledger {
 				l.parts[i][side] = append(l.parts[i][side], len(l.terms))
 				t := newTerm(s, q.labels(k), q.UserWindow)
 				t.isList = !hasChartValues(k)
+				t.requires = k.Requires
 				l.terms = append(l.terms, t)
 			}
 		}
@@ -160,7 +162,8 @@ func (l *ledger) evaluate(kpi, span int, from, to snapshot, result *Result) {
 	part := l.parts[kpi][0]
 	whole := l.parts[kpi][1]
 	lead := l.leadingTerm(kpi)
-	for _, group := range l.terms[lead].groups[:len(to[lead])] {
+	groups := l.terms[lead].groups
+	for _, group := range groups[:min(len(groups), len(to[lead]))] {
 		v, ok := l.sum(part, group, from, to)
 		if whole != nil {
 			n, known := l.sum(whole, group, from, to)
@@ -193,13 +196,9 @@ func (l *ledger) leadingTerm(kpi int) int {
 // returns false if an operand has no series for the group.
 func (l *ledger) sum(terms []int, group string, from, to snapshot) (sum float64, ok bool) {
 	for _, i := range terms {
-		index, ok := l.terms[i].indexes[group]
-		if !ok || index >= len(to[i]) {
+		v, ok := l.change(i, group, from, to)
+		if !ok {
 			return 0, false
-		}
-		v := to[i][index]
-		if from != nil && index < len(from[i]) {
-			v -= from[i][index]
 		}
 		if l.terms[i].series.Minus {
 			v = -v
@@ -207,6 +206,22 @@ func (l *ledger) sum(terms []int, group string, from, to snapshot) (sum float64,
 		sum += v
 	}
 	return max(0, toBillionths(sum)), true
+}
+
+// change returns the change in one operand, without the bots that lack a required signal. It returns false if no series is left.
+func (l *ledger) change(i int, group string, from, to snapshot) (v float64, ok bool) {
+	t := &l.terms[i]
+	for _, s := range t.slots[group] {
+		if s.index >= len(to[i]) || l.senders.Lacks(s.bot, t.requires) != nil {
+			continue
+		}
+		ok = true
+		v += to[i][s.index]
+		if from != nil && s.index < len(from[i]) {
+			v -= from[i][s.index]
+		}
+	}
+	return v, ok
 }
 
 // toBillionths removes the rounding error from a difference of two totals, which are counted in billionths. That

@@ -53,8 +53,8 @@ func (w fakeWriter) Report(k collectors.KPI, length time.Duration, users string,
 func (w fakeWriter) KPIsExposed(before time.Duration) (string, error) {
 	return "counted " + before.String(), nil
 }
-func (w fakeWriter) BotsWith(collectors.Count, time.Duration) (string, error) {
-	return "handovers", nil
+func (w fakeWriter) BotsWith(evidence collectors.Count, _ time.Duration) (string, error) {
+	return fmt.Sprint("senders ", evidence), nil
 }
 func (w fakeWriter) Targets() (string, error) { return "targets", nil }
 func (w fakeWriter) Alerts(length time.Duration, began bool) (string, error) {
@@ -74,11 +74,14 @@ func sample(value float64, labels ...string) *model.Sample {
 // record stores the values of a Result, so that the fake returns them for the corresponding
 // Prometheus queries.
 func (s *fakePrometheus) record(q *Query, a *Result) {
-	for bot := range a.handovers {
-		s.numbers["handovers"] = append(s.numbers["handovers"], sample(1, "bot", bot))
+	for signal, bots := range a.senders {
+		query, _ := fakeWriter("").BotsWith(signal.Evidence, 0)
+		for bot := range bots {
+			s.numbers[query] = append(s.numbers[query], sample(1, "bot", bot))
+		}
 	}
 	for c, v := range knownCells(a) {
-		k, span := q.KPIs[c.kpi], q.Spans[c.span]
+		k, span := onlySenders(q.KPIs[c.kpi], a.senders), q.Spans[c.span]
 		query, _ := fakeWriter("").Report(k, span.Length(), q.UserWindow, q.labels(&k)...)
 		end := span.To
 		if k.AtEnd() {
@@ -111,7 +114,7 @@ func (s *fakePrometheus) evaluate(query string, t time.Time) model.Vector {
 	switch {
 	case query == "targets" && s.replicated:
 		return model.Vector{sample(1, "instance", "a"), sample(1, "instance", "b")}
-	case query == "handovers":
+	case strings.HasPrefix(query, "senders "):
 		return s.numbers[query]
 	case query == "vector(0)":
 		return model.Vector{sample(0)}

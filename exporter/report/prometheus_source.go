@@ -74,7 +74,7 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 			return nil, err
 		}
 	}
-	if result.handovers, err = p.botsWithHandovers(ctx, result.sampledPart(q.Period)); err != nil {
+	if result.senders, err = p.senders(ctx, result.sampledPart(timetext.TimeRange{From: q.Previous.From, To: q.Period.To})); err != nil {
 		return nil, err
 	}
 	result.Summary = result.ofSameInput()
@@ -235,7 +235,7 @@ func (p *Prometheus) alerts(ctx context.Context, s timetext.TimeRange, result *R
 func (p *Prometheus) queryKPI(ctx context.Context, q *Query, kpi int, r spanRun, result *Result) error {
 	k := &q.KPIs[kpi]
 	by := q.labels(k)
-	text, err := r.writer.Report(*k, r.Length(), q.UserWindow, by...)
+	text, err := r.writer.Report(onlySenders(*k, result.senders), r.Length(), q.UserWindow, by...)
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/prometheus/common/model"
 
@@ -13,49 +14,98 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
-// handoverEvidence returns the counters that stay at 0 until a bot reports a handover.
-func handoverEvidence() (evidence collectors.Count) {
+// handoverSignal stands for all signals that reveal a handover.
+var handoverSignal = sync.OnceValue(func() *collectors.Signal {
+	s := &collectors.Signal{}
 	for _, m := range sharedCatalog() {
 		for i := range m.Signals {
 			if m.Signals[i].Reveals == collectors.AspectHandover {
-				evidence = evidence.And(m.Signals[i].Evidence)
+				s.Evidence = s.Evidence.And(m.Signals[i].Evidence)
 			}
 		}
 	}
-	return evidence
+	return s
+})
+
+// trackedSignals returns the signals whose senders every source finds.
+func trackedSignals() []*collectors.Signal {
+	return append(collectors.RequiredSignals(sharedCatalog()), handoverSignal())
 }
 
 // BotsWithHandovers returns the bots that have ever reported a handover. The containment rate of any other bot may be too high.
 func BotsWithHandovers(families []metric.Family) map[string]bool {
-	return botsWith(handoverEvidence(), families, 0)
+	return botsWith(handoverSignal().Evidence, families, 0)
 }
 
-// botsWithHandovers is like BotsWithHandovers for the counters that Prometheus has in the period.
-func (p *Prometheus) botsWithHandovers(ctx context.Context, period timetext.TimeRange) (map[string]bool, error) {
-	series, err := p.queryInstant(ctx, func() (string, error) { return p.Writer.BotsWith(handoverEvidence(), period.Length()) }, period.To)
-	bots := map[string]bool{}
-	for _, s := range series {
-		bots[string(s.Metric[model.LabelName(metric.Bot.Name)])] = true
+// sendersIn returns the bots for which the families have counted each signal.
+func sendersIn(families []metric.Family) collectors.Senders {
+	senders := collectors.Senders{}
+	for _, s := range trackedSignals() {
+		senders[s] = botsWith(s.Evidence, families, 0)
 	}
-	return bots, err
+	return senders
 }
 
-// findHandovers sets Result.handovers. A file has only the increases of its day, so if a bot has no handover in the files that were
-// read, it also searches the newest skipped files.
-func (r *historyReader) findHandovers(skipped []history.File) {
-	r.result.handovers = BotsWithHandovers(r.families)
-	hasChats := botsWith(collectors.Chats.Numerator.And(collectors.Containment.Numerator), r.families, 0)
-	isInDoubt := func(p Pair) bool { return r.q.Filter.matches(p) && hasChats[p.Bot] && !r.result.handovers[p.Bot] }
-	if !slices.ContainsFunc(pairsOf(r.families), isInDoubt) {
-		return
-	}
-	const maxFiles = 90 // so that a weekly report does not get slower as the history grows
-	other := newHistoryReader(r.HistorySource, &Query{Summary: &Query{}})
-	for _, f := range skipped[max(0, len(skipped)-maxFiles):] {
-		if day, err := other.decoder.Decode(f, false); err == nil { // a damaged file outside the periods needs no warning
-			other.findSeries(day.Series)
-			other.addChanges(day.Changes, false)
+// senders is like sendersIn for the counters that Prometheus has in the period. They include all earlier events.
+func (p *Prometheus) senders(ctx context.Context, period timetext.TimeRange) (collectors.Senders, error) {
+	senders := collectors.Senders{}
+	for _, signal := range trackedSignals() {
+		series, err := p.queryInstant(ctx, func() (string, error) { return p.Writer.BotsWith(signal.Evidence, period.Length()) }, period.To)
+		if err != nil {
+			return nil, err
+		}
+		senders[signal] = map[string]bool{}
+		for _, s := range series {
+			senders[signal][string(s.Metric[model.LabelName(metric.Bot.Name)])] = true
 		}
 	}
-	maps.Copy(r.result.handovers, BotsWithHandovers(other.families))
+	return senders, nil
+}
+
+// onlySenders returns a copy of k that counts only the bots that have sent the signals that it requires.
+func onlySenders(k collectors.KPI, senders collectors.Senders) collectors.KPI {
+	for _, s := range k.Requires {
+		k = k.Where(metric.Bot, slices.Sorted(maps.Keys(senders[s]))...)
+	}
+	return k
+}
+
+// findSenders sets Result.senders. A file has only the increases of its day, so if a bot lacks a signal in the files that were
+// read, it also searches the skipped files, newest first.
+func (r *historyReader) findSenders(skipped []history.File) {
+	const batch = 30    // files between two checks
+	const maxFiles = 90 // so that a weekly report does not get slower as the history grows
+	r.result.senders = sendersIn(r.families)
+	other := newHistoryReader(r.HistorySource, &Query{Summary: &Query{}})
+	for searched := 0; searched < len(skipped) && r.hidesValues(searched < maxFiles); searched += batch {
+		end := len(skipped) - searched
+		for _, f := range skipped[max(0, end-batch):end] {
+			if day, err := other.decoder.Decode(f, false); err == nil { // a damaged file outside the periods needs no warning
+				other.findSeries(day.Series)
+				other.addChanges(day.Changes, false)
+			}
+		}
+		r.result.senders = sendersIn(slices.Concat(r.families, other.families))
+	}
+}
+
+// hidesValues reports whether a missing signal hides a failure rate above 0, such as the rate of a help desk that stopped long ago.
+// If anyRate is set, all other rates count too.
+func (r *historyReader) hidesValues(anyRate bool) bool {
+	for i := range r.q.KPIs {
+		k := &r.q.KPIs[i]
+		if k.Requires == nil || !hasSampleSize(k) {
+			continue
+		}
+		cases := k.Numerator
+		if anyRate || k.LowIsBad {
+			cases = k.Denominator
+		}
+		for bot := range botsWith(cases, r.families, 0) {
+			if r.result.senders.Lacks(bot, k.Requires) != nil {
+				return true
+			}
+		}
+	}
+	return false
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
@@ -47,4 +48,80 @@ func TestContainmentOfABotWithoutHandoversHasANoteInEverySource(t *testing.T) {
 			})
 		}
 	}
+}
+
+// botsWithDifferentEvents returns a day of chats. The bot "full" sends all events, "partial" only requests and votes, and "plain" only
+// messages. The help desk of "stopped" last accepted a request long ago on another channel, and an agent of "writes" once wrote unasked.
+func botsWithDifferentEvents(t *testing.T) *Events {
+	request := event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover}
+	accept, end := event.Event{Kind: event.HandoverAccepted}, event.Event{Kind: event.ChatEnded}
+	offer, vote := event.Event{Kind: event.CSATOffered}, event.Event{Kind: event.CSATSubmitted, Score: 5, Scale: 5}
+	var l chatLog
+	l.exchange(logStart.AddDate(0, 0, -130), "stopped", "u", request, accept, end)
+	for i := range l {
+		l[i].Channel = "voice"
+	}
+	for day := -129; day < -2; day++ {
+		l.exchange(logStart.AddDate(0, 0, day), "plain", "u")
+	}
+	l.exchange(logStart.AddDate(0, 0, -2), "writes", "u", event.Event{Kind: event.MessageOperator}, end)
+	l.exchange(logStart, "full", "a", request, accept, offer, vote, end)
+	l.exchange(logStart, "full", "b", request, offer, end)
+	l.exchange(logStart, "full", "c", event.Event{Kind: event.MessageBot, Fallback: true, Reviewable: true}, end)
+	l.exchange(logStart, "partial", "u", request, vote, event.Event{Kind: event.FeedbackGiven, Message: "m", Rating: event.Positive}, end)
+	l.exchange(logStart, "plain", "u", end)
+	l.exchange(logStart, "stopped", "u", request, end)
+	l.exchange(logStart, "writes", "u", request, offer, end)
+	l = append(l, event.Event{Time: logStart.AddDate(0, 0, 1).UnixNano()})
+	var stream Events
+	l.report(t, func(e *Events, _ *Options) { stream = Events{Config: e.Config, Run: e.Run} })
+	return &stream
+}
+
+func TestKPIsLeaveOutTheBotsThatNeverSendTheirEvents(t *testing.T) {
+	stream := botsWithDifferentEvents(t)
+	file := *stream
+	file.FromFile = true
+	day := PeriodOf(logStart, logStart, time.UTC)
+	for name, source := range map[string]Source{"stream": stream, "file": &file, "history": historyOf(t, stream)} {
+		t.Run(name, func(t *testing.T) {
+			total := mustMake(t, source, Options{Period: day}.Charted())
+			requireValues(t, total, map[string]string{
+				"Missed handover rate": "0.75", "Survey response rate": "0.5", "Fallback rate": "0.25", "No feedback": "1",
+				"Chat handover rate": "0.833333", "Human handover rate": "0.833333", "Chats": "7", "Total number of votes": "2",
+			})
+			require.Contains(t, render(t, total.HTML), "Excludes partial and plain, for which the input has no replies to handover requests")
+
+			requireValues(t, mustMake(t, source, Options{Period: day, By: []string{"bot"}, Channel: "web"}), map[string]string{
+				"Missed handover rate|full": "0.5", "Missed handover rate|partial": "", "Missed handover rate|stopped": "1",
+				"Missed handover rate|writes": "1", "Survey response rate|writes": "", "Chat handover rate|plain": "",
+			})
+
+			partial := mustMake(t, source, Options{Period: day, Bot: "partial"})
+			require.Contains(t, render(t, partial.CSV), "Handover,Unanswered,ratio,,\r\n")
+			require.Contains(t, render(t, partial.JSON), `"kpi":"Unanswered","unit":"ratio","value":null`)
+			require.Contains(t, render(t, partial.Table), "(handover.accepted or message.operator events)")
+			require.False(t, partial.omitsExpired())
+		})
+	}
+}
+
+func TestColumnOfAChatLogCoversAllBots(t *testing.T) {
+	log := botsWithDifferentEvents(t)
+	log.ChatLog = &ChatLog{HasFallbacks: true}
+	requireValues(t, mustMake(t, log, Options{Period: PeriodOf(logStart, logStart, time.UTC)}), map[string]string{
+		"Fallback rate": "0.125", "Chat handover rate": "0.714286", "Missed handover rate": "0.75",
+	})
+}
+
+func TestCurrentKPIsAreUnknownWithoutTheirEvents(t *testing.T) {
+	set := collectors.New(collectors.Defaults())
+	now, err := botsWithDifferentEvents(t).Run(t.Context(), set)
+	require.NoError(t, err)
+	sheet, err := Current(set.Families(), now, nil)
+	require.NoError(t, err)
+	requireValues(t, &Report{Sheet: *sheet}, map[string]string{"Missed handover rate|partial|web": "", "Missed handover rate|stopped|web": "1"})
+	sheet, err = CurrentByBot(set.Families(), now, nil, collectors.UnansweredRequests)
+	require.NoError(t, err)
+	requireValues(t, &Report{Sheet: *sheet}, map[string]string{"Missed handover rate|partial": "", "Missed handover rate|writes": "1"})
 }

@@ -107,7 +107,7 @@ type Result struct {
 	mergeNotes      []string                         // say which Prometheus targets were merged
 	About, Warnings []string                         // a description of the input and the warnings about it, as plain text
 	traces          []tracesummary.Report            // see Events.Traces
-	handovers       map[string]bool                  // see BotsWithHandovers; nil if unknown
+	senders         collectors.Senders               // of the trackedSignals, regardless of Query.Filter
 	file            *fileInput                       // nil unless the events come from a file
 	expired         *expiry                          // nil unless the events come from a stream that has lost its oldest events
 	fromHistory     bool                             // the source is a HistorySource, in which the data of a gap in Coverage is lost
@@ -124,7 +124,7 @@ type Result struct {
 // ofSameInput returns a Result without values that describes the same input.
 func (result *Result) ofSameInput() *Result {
 	return &Result{
-		Coverage: result.Coverage, Pairs: result.Pairs, file: result.file, handovers: result.handovers,
+		Coverage: result.Coverage, Pairs: result.Pairs, file: result.file, senders: result.senders,
 		expired: result.expired, fromHistory: result.fromHistory, windows: result.windows,
 	}
 }

@@ -14,9 +14,18 @@ type term struct {
 	matchers []matcher
 	by       []int // indexes of the labels to group by
 	isList   bool  // the KPI is a list that charts do not need; see hasChartValues
+	requires []*collectors.Signal
 
-	groups  []string       // the values of the labels to group by, encoded by joinLabels, in the order in which they appeared
-	indexes map[string]int // into groups
+	groups []string          // the values of the labels to group by, encoded by joinLabels, in the order in which they appeared
+	slots  map[string][]slot // by group
+	size   int               // the number of slots
+}
+
+// slot is the position of a sum in a snapshot. A group has one slot, unless the term requires signals. It then has a slot for each
+// bot, because only the end of the input shows which bots count.
+type slot struct {
+	bot   string
+	index int
 }
 
 type matcher struct {
@@ -27,7 +36,7 @@ type matcher struct {
 
 func newTerm(s collectors.Series, by []metric.Label, users string) term {
 	index := func(l metric.Label) int { return slices.Index(s.Metric.LabelNames(), l.Name) }
-	t := term{series: s, indexes: map[string]int{}}
+	t := term{series: s, slots: map[string][]slot{}}
 	for _, l := range by {
 		t.by = append(t.by, index(l))
 	}
@@ -55,15 +64,22 @@ func (t *term) group(labels []string) (group string, matches bool) {
 	return joinLabels(by), true
 }
 
-// indexOf returns the index of a group, which it adds if necessary.
-func (t *term) indexOf(group string) int {
-	i, ok := t.indexes[group]
-	if !ok {
-		i = len(t.groups)
-		t.indexes[group] = i
+// indexOf returns the index of the slot for a series in a group. It adds the slot and the group if necessary.
+func (t *term) indexOf(group string, labels []string) int {
+	bot := ""
+	if t.requires != nil {
+		bot = labels[0]
+	}
+	slots := t.slots[group]
+	if i := slices.IndexFunc(slots, func(s slot) bool { return s.bot == bot }); i >= 0 {
+		return slots[i].index
+	}
+	if slots == nil {
 		t.groups = append(t.groups, group)
 	}
-	return i
+	t.slots[group] = append(slots, slot{bot, t.size})
+	t.size++
+	return t.size - 1
 }
 
 // aggregator reads the series of one metric and adds their values to every term (operand of a KPI
@@ -71,12 +87,12 @@ func (t *term) indexOf(group string) int {
 type aggregator struct {
 	family metric.Family
 	terms  []int
-	series [][]termGroup // for each series of the metric, the sums that its value is added to
+	series [][]termSlot // for each series of the metric, the sums that its value is added to
 }
 
-type termGroup struct {
-	term  int
-	group int // index into term.groups
+type termSlot struct {
+	term int
+	slot int
 }
 
 // indexNewSeries finds the metric's series that were created since the last call, and records which
@@ -84,10 +100,10 @@ type termGroup struct {
 func (a *aggregator) indexNewSeries(terms []term) {
 	for i := len(a.series); i < a.family.Len(); i++ {
 		labels := a.family.Labels(nil, i)
-		var places []termGroup
+		var places []termSlot
 		for _, k := range a.terms {
 			if group, matches := terms[k].group(labels); matches {
-				places = append(places, termGroup{k, terms[k].indexOf(group)})
+				places = append(places, termSlot{k, terms[k].indexOf(group, labels)})
 			}
 		}
 		a.series = append(a.series, places)
@@ -103,7 +119,7 @@ func (a *aggregator) read(terms []term, at int64, withLists bool, to snapshot) {
 	a.indexNewSeries(terms)
 	for _, i := range a.terms {
 		if isNeeded(i) { // Another family of the same metric, with its retired series, may have added sums already.
-			to[i] = padded(to[i], len(terms[i].groups))
+			to[i] = padded(to[i], terms[i].size)
 		}
 	}
 	switch f := a.family.(type) {
@@ -111,7 +127,7 @@ func (a *aggregator) read(terms []term, at int64, withLists bool, to snapshot) {
 		for i, v := range f.Read(nil, at) {
 			for _, p := range a.series[i] {
 				if sums := to[p.term]; sums != nil {
-					sums[p.group] += v
+					sums[p.slot] += v
 				}
 			}
 		}
@@ -121,7 +137,7 @@ func (a *aggregator) read(terms []term, at int64, withLists bool, to snapshot) {
 			f.Read(i, &h)
 			for _, p := range places {
 				if sums := to[p.term]; sums != nil {
-					sums[p.group] += terms[p.term].histogramValue(&h)
+					sums[p.slot] += terms[p.term].histogramValue(&h)
 				}
 			}
 		}

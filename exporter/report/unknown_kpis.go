@@ -104,33 +104,58 @@ func (r *Report) hides(a collectors.Aspect, within Pair) bool {
 	if in := r.result.file; in != nil {
 		return !slices.ContainsFunc(in.signals, func(s collectors.Signal) bool { return s.Reveals == a && !r.lacks(&s, within) })
 	}
-	if a != collectors.AspectHandover || r.result.handovers == nil {
+	handovers := r.result.senders[handoverSignal()]
+	if a != collectors.AspectHandover || handovers == nil {
 		return false
 	}
 	if bot := cmp.Or(within.Bot, r.filter.Bot); bot != "" {
-		return !r.result.handovers[bot]
+		return !handovers[bot]
 	}
-	return len(r.result.handovers) == 0
+	return len(handovers) == 0
 }
 
 // missingSignal returns a signal that the KPI needs and that the matching bots lack, or nil.
 func (r *Report) missingSignal(k *collectors.KPI, within Pair) *collectors.Signal {
-	if r.result.file == nil {
-		return nil
-	}
-	for i := range r.result.file.signals {
-		if s := &r.result.file.signals[i]; k.Needs(s) && r.lacks(s, within) {
-			return s
+	if in := r.result.file; in != nil {
+		for i := range in.signals {
+			if s := &in.signals[i]; k.Needs(s) && r.lacks(s, within) {
+				return s
+			}
 		}
 	}
+	if _, signals, all := r.excludedBots(k, within); all {
+		return signals[0]
+	}
 	return nil
+}
+
+// excludedBots returns the matching bots that lack a signal that the KPI requires, those signals, and whether no other bot matches.
+func (r *Report) excludedBots(k *collectors.KPI, within Pair) (bots []string, signals []*collectors.Signal, all bool) {
+	if k.Requires == nil {
+		return nil, nil, false
+	}
+	hasSender := false
+	for _, p := range r.result.Pairs {
+		if !r.filter.matches(p) || !within.matches(p) {
+			continue
+		}
+		if s := r.result.senders.Lacks(p.Bot, k.Requires); s != nil {
+			bots = appendNew(bots, p.Bot)
+			signals = append(signals, s)
+		} else {
+			hasSender = true
+		}
+	}
+	slices.Sort(bots)
+	slices.SortFunc(signals, func(a, b *collectors.Signal) int { return cmp.Compare(a.Name, b.Name) })
+	return bots, signals, bots != nil && !hasSender
 }
 
 // missingForItem is like missingSignal for one item of a KPI, given as its label values. An item can
 // need a signal that the other items do not, as the escalated chats do among the outcomes.
 func (r *Report) missingForItem(k *collectors.KPI, item string, within Pair) *collectors.Signal {
 	if r.result.file == nil {
-		return nil
+		return r.missingSignal(k, within)
 	}
 	one := *k
 	for i, value := range splitLabels(item, len(k.GroupBy)) {
@@ -173,6 +198,10 @@ func (r *Report) explainUnknown(k *collectors.KPI, rows []Row) {
 		note = "The value is unknown where " + log.reason(missing...) + "." + log.advice(missing...)
 	case k.Name == collectors.Containment.Name:
 		note = r.containmentNote()
+	default:
+		if bots, signals, _ := r.excludedBots(k, Pair{}); bots != nil {
+			note = "Excludes " + joinWords(bots, "and") + ", for which " + log.reason(signals...) + "."
+		}
 	}
 	rows[0].description = strings.TrimSpace(note + " " + rows[0].description)
 }

@@ -99,6 +99,7 @@ func (c *userCounter) evaluate(q *Query, result *Result) {
 	families, values := c.gauges()
 	cohorts := c.groupsByCohort()
 	l := newLedger(families, q)
+	l.senders = result.senders
 	for i, s := range q.Spans {
 		span := c.spans[spanKey(s)]
 		if span == nil || !result.hasData(s) {

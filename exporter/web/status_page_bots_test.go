@@ -70,7 +70,7 @@ func TestStatusPageHasARowForEachBot(t *testing.T) {
 		{Kind: event.MessageUser, Bot: "old", Channel: "web", Chat: "c-3", User: "u-3", HasTime: true, Time: 1e18},
 	})
 	require.Equal(t, []string{
-		"old|3 hours ago|1|1|–|0.0%|–|Timestamps",
+		"old|3 hours ago|1|1|–|–|–|Timestamps",
 		"shop|3 hours ago|2|2|100.0%|50.0%|4.00|None",
 		"&lt;b&gt;&amp;x=1|3 hours ago|–|–|–|–|–|None",
 	}, botRows(page))

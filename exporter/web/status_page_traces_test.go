@@ -87,7 +87,7 @@ func TestKPIsThatTracesCannotSupportAreUnknown(t *testing.T) {
 		"tools without spans":  {source: traced, users: 1, evidence: uncountedTool, want: "1 1 – – – Traces"},
 		"no user IDs":          {source: traced, want: "1 – – – – None"},
 		"handover as an event": {source: traced, users: 1, handover: true, want: "1 1 0.0% 100.0% – None"},
-		"chats as events":      {source: "/shop", want: "1 1 100.0% 0.0% – None"},
+		"chats as events":      {source: "/shop", want: "1 1 100.0% – – None"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			summary := tracesummary.Summary{

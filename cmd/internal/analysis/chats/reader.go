@@ -41,9 +41,10 @@ type Release struct {
 // Reader groups events into records. It is not safe for concurrent use.
 type Reader struct {
 	Options
-	Values   []DimensionValue // all dimension values seen so far; the index is the value's ID, and ID 0 means no value
-	Releases []Release        // not filtered by Channel
-	Matched  int              // number of events in the emitted records that match all filters
+	Values   []DimensionValue   // all dimension values seen so far; the index is the value's ID, and ID 0 means no value
+	Releases []Release          // not filtered by Channel
+	Matched  int                // number of events in the emitted records that match all filters
+	Senders  collectors.Senders // of the signals that KPIs require; not filtered
 	// OnFact, if set, is called for every fact, even if it does not match the filters.
 	OnFact func(*session.Fact)
 
@@ -75,7 +76,10 @@ func New(cfg collectors.Config, o Options) (*Reader, *collectors.Set) {
 	r := &Reader{
 		Options: o, Values: make([]DimensionValue, 1), set: collectors.New(cfg), seed: maphash.MakeSeed(),
 		open: map[uint32]*Record{}, latest: map[uint64]*Record{}, ids: map[DimensionValue]uint32{}, names: map[string]string{},
-		zone: cmp.Or(cfg.Session.Location, time.UTC), placeholders: map[[2]uint64]bool{},
+		zone: cmp.Or(cfg.Session.Location, time.UTC), placeholders: map[[2]uint64]bool{}, Senders: collectors.Senders{},
+	}
+	for _, s := range requiredSignals {
+		r.Senders[s] = map[string]bool{}
 	}
 	r.set.StopBaselines()
 	r.set.OnFact(r.observe)
@@ -103,6 +107,7 @@ func (r *Reader) observe(f *session.Fact) {
 	if matchesBot && f.Kind == event.Custom && f.Key == collectors.ReleaseEvent {
 		r.Releases = append(r.Releases, Release{strings.Clone(f.Bot), time.Unix(0, f.At)})
 	}
+	r.noteSignals(f)
 	r.endChats(f, false)
 	if r.Matches(f) {
 		r.addEvent(f)

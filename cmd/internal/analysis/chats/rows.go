@@ -18,6 +18,8 @@ var countColumns = []string{
 
 const maxCurrencies = 5
 
+var missedHandovers = KPINamed("Missed handover rate")
+
 // Rows is the table of chats. All records stay in memory until the last event, because ratings can still arrive.
 type Rows struct {
 	*Reader
@@ -95,6 +97,9 @@ func (r *Rows) cells(c *Record, numeric []numericColumn, zone *time.Location) []
 		end = c.End
 		length = decimal(time.Duration(end.Duration).Seconds())
 		unanswered = end.Unanswered
+	}
+	if end.Unanswered && r.Lacks(c.Values[0], &missedHandovers) != nil {
+		unanswered = unknownFlag{}
 	}
 	if c.Cause != 0 {
 		via = c.Via

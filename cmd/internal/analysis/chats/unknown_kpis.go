@@ -1,10 +1,31 @@
 package chats
 
 import (
+	"strings"
+
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
+
+var requiredSignals = collectors.RequiredSignals(collectors.Catalog())
+
+// noteSignals adds the bot of an event to the senders of the signals that the event supplies.
+func (r *Reader) noteSignals(f *session.Fact) {
+	for _, s := range requiredSignals {
+		for _, t := range s.Tallies {
+			if t.OfEvent(f) > 0 && !r.Senders[s][f.Bot] {
+				r.Senders[s][strings.Clone(f.Bot)] = true
+			}
+		}
+	}
+}
+
+// Lacks returns a signal that a measure requires and that the bot with the given ID has never sent, or nil.
+func (r *Reader) Lacks(bot uint32, m *Measure) *collectors.Signal {
+	return r.Senders.Lacks(r.Values[bot].Name, m.Requires)
+}
 
 // ExplainUnknownOutcomes returns the reason if the input is a chat log in which no chat can fail, and "" otherwise.
 func ExplainUnknownOutcomes(in *input.Events) (string, error) {

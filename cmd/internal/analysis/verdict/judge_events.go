@@ -81,6 +81,9 @@ func readAndJudge(ctx context.Context, in *input.Events, o options, part input.R
 		}
 	}
 	end = end.Add(time.Nanosecond) // The period excludes its end.
+	if in.IsChatLog() {
+		collector.Senders.IgnoreColumns()
+	}
 	collector.Finish()
 	if err := collector.CheckFilterMatched(set); err != nil {
 		return nil, read, err

@@ -103,6 +103,9 @@ func (c *Collector) quotient(m chats.Measure) func(*sample) (float64, float64) {
 	numerator, denominator := c.Counters(m)
 	eventsPerChat := numerator.OfEvent != nil && denominator.OfEvent == nil
 	return func(s *sample) (float64, float64) {
+		if m.Requires != nil && c.Senders.Lacks(s.bot(), m.Requires) != nil {
+			return 0, 0
+		}
 		amount := s.amount(numerator)
 		if m.Once {
 			amount = min(amount, 1)

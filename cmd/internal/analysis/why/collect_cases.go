@@ -34,6 +34,7 @@ type origin struct {
 	ID   string
 	User uint64 // see chats.Record
 
+	bot     uint32
 	segment uint32
 	sources [2]uint32 // see sources.observe
 }
@@ -64,9 +65,10 @@ type Cases struct {
 	factorSets map[string]*factorSet // keyed by the encoded attribute IDs
 	sources    sources
 	rejections *rejectionLog
-	clock      int64  // stream time of the last event, or the later time from AssumeQuietUntil
-	finished   bool   // all cases are in judged, and have all their factors
-	second     *Cases // the cases of Question.second, which share the Reader
+	lacked     *collectors.Signal // set if the KPI is unknown for all cases
+	clock      int64              // stream time of the last event, or the later time from AssumeQuietUntil
+	finished   bool               // all cases are in judged, and have all their factors
+	second     *Cases             // the cases of Question.second, which share the Reader
 }
 
 // New returns an empty Cases and the collectors.Set that feeds it. The caller applies all events to the set, and then calls Finish.
@@ -110,7 +112,7 @@ func New(question *Question, cfg collectors.Config) (*Cases, *collectors.Set) {
 // add adds the cases of a record.
 func (c *Cases) add(record *chats.Record, until time.Time) {
 	q := c.question
-	from := &origin{record.ID, record.User, record.SegmentOfEvents, c.sources.observe(c.Reader, record)}
+	from := &origin{record.ID, record.User, record.Values[0], record.SegmentOfEvents, c.sources.observe(c.Reader, record)}
 	if q.measure.PerChat.Denominator.OfEnd != nil {
 		from.segment = record.Segment
 	}
@@ -260,6 +262,7 @@ func (c *Cases) judgedCases(end int64) []judgedCase {
 // finish completes the factors of the cases, and sorts the cases.
 func (c *Cases) finish() {
 	c.judged = slices.DeleteFunc(c.judged, c.isOutsidePeriods)
+	c.dropUnknownBots()
 	c.addChatAttributes()
 	slices.SortStableFunc(c.judged, func(a, b judgedCase) int { return cmp.Compare(a.at, b.at) })
 	c.finished = true

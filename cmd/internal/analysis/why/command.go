@@ -112,7 +112,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			r.excludedChats = cases.ActiveAfter(judgedUntil)
 		}
 		r.fromRelease = r.release != nil && r.release.At.Sub(span.From).Abs() < time.Minute
-		r.unknownReason, err = explainUnknownResult(in, &r)
+		r.unknownReason, err = explainUnknownResult(in, cases, &r)
 		if err != nil {
 			return 1, err
 		}

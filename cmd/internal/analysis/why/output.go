@@ -29,7 +29,7 @@ type result struct {
 	bot, channel  string // the values of --bot and --channel
 	next          input.FollowUp
 	read          coverage
-	unknownReason string // set if the layout of a chat log dictates the KPI
+	unknownReason string // set if the input cannot measure the KPI
 }
 
 // writeText prints the result for human readers.

@@ -83,6 +83,12 @@ func readSample(ctx context.Context, in *input.Events, q *Question, scope readSc
 		return casesRead{}, err
 	}
 	in.CloseLastChats(set)
+	if in.IsChatLog() {
+		cases.Senders.IgnoreColumns()
+	}
+	if sample.partial { // A help desk may have stopped before the events that are read.
+		cases.Senders = nil
+	}
 	cases.Finish()
 	return casesRead{ReadResult: read, cases: cases, set: set, coverage: sample}, nil
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
@@ -50,9 +51,24 @@ func unknownKPIError(log *report.ChatLog, s *collectors.Signal) error {
 	return fmt.Errorf("this KPI is unknown, because %s", strings.TrimSuffix(log.Explain(s), "."))
 }
 
-// explainUnknownResult returns the reason if the layout of a chat log dictates the result of the why command, and "" otherwise.
-func explainUnknownResult(in *input.Events, r *result) (string, error) {
+// dropUnknownBots removes the cases of the bots that lack a signal that the KPI requires. If no case would remain, it sets c.lacked.
+func (c *Cases) dropUnknownBots() {
+	m := &c.question.measure
+	isKnown := func(in judgedCase) bool { return c.Lacks(in.bot, m) == nil }
+	// A bot without fallbacks or handovers adds no failures, and the comparison with it shows that another bot is the cause.
+	addsNoFailures := c.question.needs != "" && c.question.fixed == nil
+	if len(c.judged) > 0 && !slices.ContainsFunc(c.judged, isKnown) {
+		c.lacked = c.Lacks(c.judged[0].bot, m)
+	} else if !addsNoFailures {
+		c.judged = slices.DeleteFunc(c.judged, func(in judgedCase) bool { return !isKnown(in) })
+	}
+}
+
+// explainUnknownResult returns the reason if a missing signal or the layout of a chat log dictates the result, and "" otherwise.
+func explainUnknownResult(in *input.Events, cases *Cases, r *result) (string, error) {
 	switch {
+	case cases.lacked != nil:
+		return in.DescribeChatLog().Explain(cases.lacked), nil
 	case !r.question.AboutOutcomes():
 		return chats.ExplainDictatedKPI(in, r.question.Name())
 	case r.Overall.Bad > 0: // A chat can still fail if its answer is missing or very late.

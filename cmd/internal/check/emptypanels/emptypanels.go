@@ -23,9 +23,10 @@ var needsJSON []byte
 // Need is an event kind or an optional field, together with the panels that are empty or incomplete
 // without it.
 type Need struct {
-	Kind        string      `json:"kind,omitempty"`  // event kind; empty if the field exists in all kinds
-	Field       string      `json:"field,omitempty"` // path within data, such as agent.name; empty if any event of the kind will do
-	Alternative string      `json:"or,omitempty"`    // another field that the panels can use instead of Field
+	Kind        string      `json:"kind,omitempty"`    // event kind; empty if the field exists in all kinds
+	Field       string      `json:"field,omitempty"`   // path within data, such as agent.name; empty if any event of the kind will do
+	Alternative string      `json:"or,omitempty"`      // another field that the panels can use instead of Field
+	OtherKind   string      `json:"or_kind,omitempty"` // another kind that the panels can use instead of Kind
 	Dashboards  []Dashboard `json:"boards"`
 }
 
@@ -64,7 +65,7 @@ func New() *Tracker {
 func (t *Tracker) Add(e *event.Event) {
 	t.unmet = slices.DeleteFunc(t.unmet, func(n need) bool {
 		if n.Kind != "" && n.Kind != e.Kind.String() {
-			return false
+			return n.OtherKind == e.Kind.String()
 		}
 		return n.Field == "" || slices.ContainsFunc(n.fields, func(f event.Field) bool { return f.IsSet(e) })
 	})

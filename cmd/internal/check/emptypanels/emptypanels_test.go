@@ -84,3 +84,11 @@ func TestTracesProvideOnlyTheFieldsThatHaveADefault(t *testing.T) {
 	tracker.AddExplicitDefaults(agent, nil)
 	require.False(t, isMissing("agent.kind"))
 }
+
+func TestMessageOfAHumanAgentReplacesAcceptances(t *testing.T) {
+	for kind, want := range map[event.Kind]bool{event.HandoverRequested: true, event.HandoverAccepted: false, event.MessageOperator: false} {
+		s := New()
+		s.Add(&event.Event{Kind: kind})
+		require.Equal(t, want, slices.ContainsFunc(s.Missing(), func(n Need) bool { return n.Kind == "handover.accepted" }), kind)
+	}
+}

@@ -1,0 +1,62 @@
+package analysis
+
+import (
+	"encoding/json"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+)
+
+// helpDesks returns three days of requests. The help desk of "full" accepts all of them, "partial" never reports its help desk, and
+// the help desk of "stopped" accepts only the first. On the third day, "partial" has three times as many requests.
+func helpDesks() *commandtest.Script {
+	var script commandtest.Script
+	missed := []string{"message.user", "message.bot", "handover.requested", "chat.ended"}
+	accepted := []string{"message.user", "message.bot", "handover.requested", "handover.accepted", "chat.ended"}
+	script.Add(commandtest.ScriptStart, "stopped", accepted...)
+	for i := range 300 {
+		at := commandtest.ScriptStart.Add(time.Duration(i) * 24 * time.Hour / 100)
+		script.Add(at, "full", accepted...)
+		script.Add(at, "stopped", missed...)
+		for range 1 + i/200*2 {
+			script.Add(at, "partial", missed...)
+		}
+	}
+	return &script
+}
+
+func TestWhyLeavesOutABotThatNeverReportsHumanAgents(t *testing.T) {
+	why := func(args ...string) string {
+		return helpDesks().Output(t, commands["why"], append(args, "BotHandoverUnanswered", "--from=2025-12-03")...)
+	}
+	assert.Equal(t, "This KPI is unknown, because the input has no replies to handover requests (handover.accepted or "+
+		"message.operator events).\n", why("--bot=partial"))
+	assert.Contains(t, why("--bot=stopped"), "100% of 100 handover requests")
+	assert.Contains(t, why(), "50% of 200 handover requests")
+}
+
+func TestChatsDoesNotCallAHandoverMissedIfTheBotNeverReportsHumanAgents(t *testing.T) {
+	for bot, want := range map[string]string{"full": "false", "partial": "null", "stopped": "true"} {
+		rows := helpDesks().Output(t, commands["chats"], "--format=json", "--from=2025-12-03T23:40:00Z", "--bot="+bot)
+		assert.Regexp(t, `"handover_unanswered": ?`+want, rows, bot)
+	}
+}
+
+func TestVerdictLeavesOutABotThatNeverReportsHandovers(t *testing.T) {
+	script := helpDesks()
+	for i := range 288 {
+		script.Add(commandtest.ScriptStart.Add(time.Duration(i)*15*time.Minute), "plain", "message.user", "message.bot", "chat.ended")
+	}
+	out, _, _ := script.Run(t, commands["verdict"], "--from=2025-12-03", "--format=json")
+	type change struct {
+		KPI      string
+		Old, New float64
+	}
+	var total struct{ KPIs []change }
+	assert.NoError(t, json.Unmarshal([]byte(out), &total))
+	assert.Contains(t, total.KPIs, change{"Handover rate of chats", 1, 1})
+	assert.NotContains(t, out, `"Unanswered"`)
+}
