@@ -25,7 +25,7 @@ func (c *checker) checkTable(log *chatlog.Log) error {
 		c.countHint(position{}, hint)
 		c.printFinding(position{}, hint)
 	}
-	if c.explainEach {
+	if c.explainer != nil {
 		c.explainer = explain.NewForTable(c.kpis)
 	}
 	reported := map[lint.Finding]bool{}
