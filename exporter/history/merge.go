@@ -146,6 +146,8 @@ func (p part) replaces(stored part, prefer Preference) bool {
 	messages := p.day.messages(shared)
 	storedMessages := stored.day.messages(shared)
 	switch {
+	case stored.day.total(shared, collectors.Events) == 0 && p.day.total(shared, collectors.Events) > 0: // a corrected mapping
+		return true
 	case messages < storedMessages:
 		return false
 	case messages > 0 && storedMessages == 0: // such as a day that a wrong clock has skipped
@@ -186,14 +188,18 @@ func (d *Day) repeatVisits(r Range, since session.Date) (n int64) {
 
 // messages returns the number of messages in r, apart from ticks and messages that a mapping ignores. Unlike the number of counted
 // events, it depends neither on the settings nor on earlier messages.
-func (d *Day) messages(r Range) (n int64) {
-	counters := []*metric.Def{collectors.Events, collectors.EventsRejected, collectors.EventsDuplicate, collectors.EventsIgnored}
-	countsMessages := d.seriesOf(counters)
+func (d *Day) messages(r Range) int64 {
+	return d.total(r, collectors.Events, collectors.EventsRejected, collectors.EventsDuplicate, collectors.EventsIgnored)
+}
+
+// total returns the sum of the counters' increases in r, apart from messages that a mapping ignores.
+func (d *Day) total(r Range, counters ...*metric.Def) (n int64) {
+	isSelected := d.seriesOf(counters)
 	if i := slices.Index(d.Series, collectors.EventsIgnored.Name+labelSeparator+collectors.IgnoredByMapping); i >= 0 {
-		countsMessages[i] = false
+		isSelected[i] = false
 	}
 	for _, p := range d.Changes {
-		if series, _ := p.Series(); countsMessages[series] && r.touches(p.Step) {
+		if series, _ := p.Series(); isSelected[series] && r.touches(p.Step) {
 			n += p.N
 		}
 	}
