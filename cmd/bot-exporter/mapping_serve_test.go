@@ -228,7 +228,7 @@ func TestMappingLeavesTheTeamsStreamAlone(t *testing.T) {
 	assert.InDelta(t, 1, d.value("bot_chats_started_total"), 0, "the first start must not have skipped the stored messages")
 	_, page = d.Get("/")
 	assert.NotContains(t, page, `id="problems"`)
-	d.Find(regexpFor(`--nats.create-max-age does not change an existing stream`))
+	d.Find(regexpFor(`--nats.create-max-age does not change a stream on an external`))
 	require.Zero(t, d.Stop(syscall.SIGTERM))
 	assert.Contains(t, d.Err.String(), "--nats.tick is ignored")
 	assert.Contains(t, d.Err.String(), "--nats.create-stream is ignored")
@@ -259,6 +259,7 @@ func TestStreamForCoreNATSDoesNotAnswerRequests(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, "the bot's answer", string(reply.Data))
 	assert.InDelta(t, 2, d.value("bot_messages_total"), 0)
+	assert.Contains(t, d.Err.String(), "JetStream publishers will time out")
 	assert.NotContains(t, d.Err.String(), "level=WARN")
 }
 

@@ -135,3 +135,6 @@ func gauge(name, help string, labels ...metric.Label) *metric.Def {
 func histogram(name, help string, buckets ...float64) *metric.Def {
 	return &metric.Def{Name: name, Help: help, Type: metric.TypeHistogram, Buckets: buckets}
 }
+
+// AdviceSubjectFilter is the value of the label setting of Advice after a possible loss behind a subject filter.
+const AdviceSubjectFilter = "subject_filter"

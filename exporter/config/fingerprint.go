@@ -121,10 +121,10 @@ func (c Config) ChangesFrom(previous Config) string {
 }
 
 // RecordChange returns a copy of c with an updated Changes list. The list is copied from the
-// previous configuration, and gets a new entry that says which settings changed after sequence
+// previous configuration, and gets a new entry that describes the changes after sequence
 // number seq.
-func (c Config) RecordChange(previous Config, seq uint64) Config {
-	c.Changes = append(slices.Clone(previous.Changes), fmt.Sprintf("from message %d on: %s", seq+1, c.ChangesFrom(previous)))
+func (c Config) RecordChange(previous Config, seq uint64, changes string) Config {
+	c.Changes = append(slices.Clone(previous.Changes), fmt.Sprintf("from message %d on: %s", seq+1, changes))
 	c.Changes = c.Changes[max(0, len(c.Changes)-maxChanges):]
 	return c
 }

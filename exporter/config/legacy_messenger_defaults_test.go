@@ -95,7 +95,7 @@ func TestLatestChangesAreKept(t *testing.T) {
 	for i := range 2 * maxChanges {
 		next := Defaults()
 		next.KPIs.MaxBots = 101 + i
-		c = next.RecordChange(c, uint64(i))
+		c = next.RecordChange(c, uint64(i), next.ChangesFrom(c))
 	}
 	changes := ChangesOf(c.Fingerprint())
 	require.Len(t, changes, maxChanges)

@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"slices"
-
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -36,17 +34,19 @@ func (e *Engine) allRejected() bool {
 		return false
 	}
 	// Unlike the run, the counters survive a restart.
-	return !e.set.HasValidEvents() && e.hasCounted(collectors.EventsRejected)
+	return !e.set.HasValidEvents() && e.total(collectors.EventsRejected) > 0
 }
 
-// hasCounted reports whether any series of a counter is above zero.
-func (e *Engine) hasCounted(counter *metric.Def) bool {
+// total returns the sum of a counter's series.
+func (e *Engine) total(counter *metric.Def) (sum uint64) {
 	for _, f := range e.set.Families() {
-		if series, ok := f.(metric.Scalars); ok && f.Def() == counter {
-			return slices.ContainsFunc(series.Read(nil, 0), func(n float64) bool { return n > 0 })
+		if f.Def() == counter {
+			for _, n := range countsOf(f) {
+				sum += uint64(n)
+			}
 		}
 	}
-	return false
+	return sum
 }
 
 // warnIfAllRejected logs at most one warning for each run. The caller must hold e.mu.

@@ -1,8 +1,10 @@
 package engine
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -51,6 +53,7 @@ type Status struct {
 	CheckpointFailed bool             // whether the last attempt to write a checkpoint failed
 	AllRejected      bool             // whether the engine has caught up and all recent events were invalid
 	HasMapping       bool             // whether a mapping translates the messages
+	KeepsMapping     bool             // whether that mapping comes from the checkpoint, because none is configured
 
 	stream          stream.Info
 	firstSeq        uint64 // the start of the stream when checkFilteredBatch last asked for it
@@ -153,7 +156,14 @@ func (e *Engine) statusLocked() Status {
 	s.Last = max(s.Last, s.Position.Seq)
 	s.CheckpointFailed = e.checkpointer.unsaved.Load()
 	s.AllRejected = s.CaughtUp && e.allRejected()
-	s.HasMapping = e.cfg.Mapping != nil
+	s.KeepsMapping = e.keepsMapping()
+	s.HasMapping = e.cfg.Mapping != nil || s.KeepsMapping
+	if e.active.Mapping != nil {
+		s.Position.Events = e.total(collectors.Events)
+	}
+	if time.Since(e.possibleLossAt) < possibleLossShownFor {
+		s.Advice = append(slices.Clip(s.Advice), possibleLoss)
+	}
 	return s
 }
 
@@ -168,17 +178,25 @@ func (e *Engine) firstMessageTime() int64 {
 }
 
 // streamOpened updates the position and status after the stream has been opened and verified.
-func (e *Engine) streamOpened(info stream.Info) {
+func (e *Engine) streamOpened(info stream.Info, stop context.CancelCauseFunc) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	s := &e.status
 	if e.position.Stream == "" || e.position.Created.IsZero() {
 		// Messages that the stream dropped before the very first start are not counted as lost.
 		e.position.Seq = max(e.position.Seq, info.First-min(1, info.First))
+		e.earlyDeletions = info.Deleted
 	}
 	e.position.Stream = info.Name
 	e.position.Created = info.Created
-	e.position.Subjects = info.Filter
+	if info.FilterChange == nil {
+		e.position.Subjects = info.Filter
+	}
+	e.stopFollowing = stop
+	e.settingsPending = info.FilterChange != nil || e.nextSettings().ChangesFrom(e.active) != ""
+	if !e.settingsSaved {
+		e.checkpointer.trigger() // a recount could not be saved before its stream was known
+	}
 	if len(info.Subjects) > 0 {
 		e.dropEstimatedCount(e.position)
 	}
@@ -195,9 +213,7 @@ func (e *Engine) streamOpened(info stream.Info) {
 	s.Last = info.Last
 	s.Pending = info.Pending
 	if info.First > e.position.Seq+1 { // the stream dropped messages before they were read
-		if len(info.Subjects) == 0 { // with a subject filter, nothing counts as lost: the messages may have had other subjects
-			e.set.AddLost(info.First - 1 - e.position.Seq)
-		}
+		e.countLost(info.First - 1 - e.position.Seq)
 		e.noteDropped(info.First)
 		e.position.Seq = info.First - 1
 	}
@@ -234,12 +250,16 @@ func (e *Engine) recordProgress(b stream.Batch) {
 func (e *Engine) updateCatchUp(pending uint64) {
 	s := &e.status
 	seq := e.position.Seq
+	e.stopWaitingForIgnored(e.readToSeq())
 	owed := e.behindWatermark()
 	s.Pending = pending
 	ended := e.readToSeq() >= s.target
 	reached := ended && owed == 0
-	if reached && e.settingsPending {
+	if ended && e.settingsPending && e.hasReplayed(e.readToSeq()) {
 		e.applyPendingSettings()
+	}
+	if e.reopening {
+		return
 	}
 	if !s.CaughtUp && reached && e.settingsSaved {
 		s.CaughtUp = true

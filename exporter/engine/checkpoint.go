@@ -84,7 +84,7 @@ type Store interface {
 	// SaveDay durably adds a finished day to the report history, as [history.Merge] describes.
 	SaveDay(history.File) error
 	// Watermark returns the stream position of the last scrape, or a zero position if there was no
-	// scrape. The position's Time and Hash fields are not stored. After a power failure, the
+	// scrape. The position's Subjects and Hash fields are not stored. After a power failure, the
 	// watermark may be out of date or damaged. If it is damaged, Watermark returns an error.
 	Watermark() (stream.Position, error)
 	// SetWatermark replaces the scrape watermark so that it survives a process crash. It is called

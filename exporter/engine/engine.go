@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/mapping"
@@ -44,6 +46,9 @@ type Engine struct {
 	fingerprint     string        // cached result of e.active.Fingerprint()
 	settingsPending bool          // whether the configured settings (e.cfg) still have to replace e.active
 	settingsSaved   bool          // whether a checkpoint records the last settings change
+	reopening       bool          // whether the pending settings wait for the source to be reopened; no message is applied until then
+	stopFollowing   context.CancelCauseFunc
+	plainDecoder    *event.Decoder // set if keepsMapping is true at startup
 	set             *collectors.Set
 	recorder        *history.Recorder // records the report history of set
 	position        stream.Position
@@ -56,9 +61,11 @@ type Engine struct {
 	// requiredCount is the number of messages that must have been applied before KPIs are served. It is
 	// normally the number that the last scrape included, so that no counter appears to decrease
 	// after a restart.
-	requiredCount uint64
-	lost          uint64 // number of messages that the broker lost after they had been applied or scraped
-	status        Status
+	requiredCount  uint64
+	lost           uint64    // number of messages that the broker lost after they had been applied or scraped
+	earlyDeletions uint64    // how many of the missing messages ahead were deleted before the first start
+	possibleLossAt time.Time // when the stream last dropped unread messages that may have matched the filter
+	status         Status
 }
 
 // New returns an Engine that continues from the newest checkpoint in the store. It fails if that
@@ -116,7 +123,11 @@ func (e *Engine) restore() error {
 		e.log.Info("keeping the previous version's defaults for messenger channels; to use the new defaults, add them to the configuration file",
 			"new", config.MessengerDefaults())
 	}
-	e.settingsPending = e.cfg.ChangesFrom(e.active) != ""
+	if e.keepsMapping() {
+		e.plainDecoder = event.NewDecoder(e.cfg.Events)
+		e.log.Warn("--mapping.file is not set; using the previous mapping until an event in the exporter's own format arrives")
+	}
+	e.restoreEarlyDeletions(cp)
 	e.position = cp.Position
 	e.lost = cp.Lost
 	e.requiredCount = cp.Count + max(cp.Gate, cp.Seq) - cp.Seq
@@ -146,17 +157,22 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 			e.metrics.redelivered.Inc()
 			continue
 		}
-		if e.settingsPending && e.behindWatermark() == 0 {
+		e.stopWaitingForIgnored(m.Seq - 1)
+		if e.settingsPending && e.hasReplayed(m.Seq-1) {
 			e.applyPendingSettings()
+		}
+		if e.reopening {
+			return
+		}
+		if e.keepsMapping() && e.hasReplayed(m.Seq-1) && e.isOwnEvent(m) {
+			e.switchSettings(e.cfg)
 		}
 		if m.Seq > e.digests.next { // the next state digest was due in a gap before this message, so compute it now
 			e.digests.compute(m.Seq-1, e.set, e.status.CaughtUp)
 		}
-		if lost := m.Seq - e.position.Seq - 1; lost > 0 && len(e.status.stream.Subjects) == 0 {
-			e.set.AddLost(lost)
-		}
+		e.countLost(m.Seq - e.position.Seq - 1)
 		e.noteDropped(min(m.Seq, e.status.firstSeq))
-		e.applyMessage(m, b.message(e.decoderConfig.Load(), i))
+		e.applyMessage(m, e.decodeNext(b, i))
 		if m.Seq <= e.status.watermarkSeq {
 			e.status.LastScrapeTime = e.set.Clock()
 		}
@@ -261,6 +277,7 @@ func (e *Engine) snapshotCheckpoint(since *counterSnapshot) (*Checkpoint, *count
 		Position: e.position, Fingerprint: e.fingerprint, KeyID: e.cfg.KeyID, Gate: e.position.Seq + e.behindWatermark(), Lost: e.lost,
 		Sections: append(e.set.Sections(), e.recorder.Section()), History: e.applied.list(), days: e.recorder.Finished(),
 	}
+	e.saveEarlyDeletions(cp)
 	err := now.decreased(since)
 	return cp, now, err
 }

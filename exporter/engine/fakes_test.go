@@ -27,6 +27,7 @@ type fakeBroker struct {
 	replicas    int
 	aheadErr    error // returned by Peek while it is set
 	aheadCalls  int
+	deleted     uint64 // see stream.Info.Deleted
 	gone        bool
 	nextErr     error // returned once by Next
 	openErr     error // returned by Open while it is set
@@ -84,6 +85,7 @@ func (b *fakeBroker) verify(at stream.Position) (stream.Info, error) {
 		return stream.Info{}, stream.ErrNoStream
 	}
 	info := stream.Info{Name: "TEST", Created: b.created, First: b.first, Last: b.last(), Filter: b.filter, Subjects: b.filter, Replicas: b.replicas}
+	info.Deleted = b.deleted
 	info.LastAppliedMissing = at.Seq > 0 && !slices.ContainsFunc(b.messages, func(m stream.Message) bool { return m.Seq == at.Seq })
 	for _, m := range b.messages {
 		if m.Seq > at.Seq && (!b.lags || m.Seq <= b.deliverUpTo) {

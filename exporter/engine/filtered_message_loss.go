@@ -2,10 +2,30 @@ package engine
 
 import (
 	"context"
+	"time"
 
+	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
+
+// possibleLossShownFor is how long the status includes possibleLoss.
+const possibleLossShownFor = time.Hour
+
+var possibleLoss = stream.Advice{Setting: self.AdviceSubjectFilter,
+	Reason: "the stream deleted messages before the exporter reached them, and it is unknown how many of them matched --nats.subjects; " +
+		"see deploy/runbooks/BotEventsLost.md"}
+
+// warnIfOvertaken reports a possible loss if the start of a filtered stream has moved past unread messages.
+func (e *Engine) warnIfOvertaken(first uint64) {
+	if len(e.status.stream.Subjects) == 0 || first <= e.readToSeq()+1 {
+		return
+	}
+	if time.Since(e.possibleLossAt) >= possibleLossShownFor {
+		e.log.Warn("events may have been lost", "reason", possibleLoss.Reason, "after_sequence", e.readToSeq(), "first_sequence", first)
+	}
+	e.possibleLossAt = time.Now()
+}
 
 // checkFilteredBatch finds out whether the stream has dropped messages that the batch skips. With a subject filter, a
 // consumer skips dropped messages and messages with other subjects alike, so only the start of the stream reveals a loss.
@@ -54,6 +74,7 @@ func (e *Engine) readToSeq() uint64 { return max(e.position.Seq, e.status.draine
 func (e *Engine) noteDropped(first uint64) {
 	if first > e.readToSeq()+1 {
 		e.recorder.Interrupt()
+		e.warnIfOvertaken(first)
 	}
 }
 

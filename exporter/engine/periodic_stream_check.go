@@ -13,8 +13,8 @@ import (
 // extended beyond the engine's position, but the position had not advanced.
 var errStalled = errors.New("consumer is not making progress")
 
-// errFilterChanged means that the stream's configuration changed and now requires a different
-// filter, so the source must be reopened.
+// errFilterChanged means that the stream's or the exporter's configuration now requires a different
+// filter or position, so the source must be reopened.
 var errFilterChanged = errors.New("stream configuration changed")
 
 const (
@@ -157,12 +157,13 @@ func (e *Engine) filterChanged(info stream.Info) bool {
 
 // isBehind reports whether the engine may be stuck. That is the case if the stream has messages
 // beyond the engine's position, and the engine has not moved from the given position, at which the
-// check started. isBehind also records the stream's last sequence number in the status.
+// check started. isBehind also records the stream's last sequence number and any possible loss in the status.
 func (e *Engine) isBehind(at stream.Position, info stream.Info) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	s := &e.status
 	s.Last = max(s.Last, info.Last)
+	e.warnIfOvertaken(info.First)
 	known := e.position.Seq
 	if len(s.stream.Subjects) > 0 {
 		known = max(known, s.drainedToSeq)
@@ -182,8 +183,9 @@ func (e *Engine) skipToEnd(at stream.Position, info stream.Info) {
 	e.noteDrained(info)
 	last := info.Last
 	if len(e.status.stream.Subjects) == 0 && last > at.Seq {
-		e.log.Warn("skipping messages deleted before they were read", "after_sequence", at.Seq, "messages", last-at.Seq)
-		e.set.AddLost(last - at.Seq)
+		if lost := e.countLost(last - at.Seq); lost > 0 {
+			e.log.Warn("skipping messages deleted before they were read", "after_sequence", at.Seq, "messages", lost)
+		}
 		e.position.Seq = last
 		e.digests.skipTo(last)
 	}

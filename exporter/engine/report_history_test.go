@@ -209,6 +209,7 @@ func TestMessagesThatAreLostWhileTheStreamIsOpenLeaveAGap(t *testing.T) {
 			pause := history.Range{From: all[kept-1].Time, To: resumed[0].Time - 1}
 			isRecorded := slices.ContainsFunc(append(unstored, store.storedDays()...), func(f history.File) bool { return f.Overlaps(pause) })
 			require.Equal(t, c.wantGap, !isRecorded, "whether the pause is a gap")
+			require.Equal(t, c.wantGap && c.filter != nil, slices.Contains(r.Status().Advice, possibleLoss), "whether a possible loss is reported")
 		})
 	}
 }

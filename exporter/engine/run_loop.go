@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/prefetch"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -40,8 +41,12 @@ func (e *Engine) Run(ctx context.Context, source stream.Source) error {
 
 // follow opens the source and applies its messages until an error occurs.
 func (e *Engine) follow(ctx context.Context, retry *backoff) error {
+	e.prepareReopening()
 	at := e.Position()
 	info, err := e.source.Open(ctx, at)
+	if err == nil && info.FilterChange != nil && e.cfg.OnMismatch == config.Reset {
+		err = info.FilterChange // the administrator has asked for a recount
+	}
 	if err == nil {
 		err = checkCoversWatermark(info, e.watermarkIn(at).Seq)
 	}
@@ -62,16 +67,19 @@ func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 	}
 	e.loadErr = nil
 	e.tailMissingSince = time.Time{}
-	e.streamOpened(info)
 	ctx, cancel := context.WithCancelCause(ctx)
+	e.streamOpened(info, cancel)
 	var watching sync.WaitGroup
 	defer watching.Wait()
 	defer cancel(nil)
 	watching.Go(func() { e.watch(ctx, cancel) })
+	decodesAhead := false
 	err = prefetch.Each(func(b *decodedBatch) (err error) {
 		b.Batch, err = e.source.Next(ctx)
-		if err == nil {
-			b.decode(e.decoderConfig.Load(), 0)
+		b.decoded = b.decoded[:0]
+		decodesAhead = decodesAhead || !e.hasPendingSettings()
+		if err == nil && decodesAhead {
+			b.decode(e.decoderConfig.Load(), 0, len(b.Messages))
 		}
 		return err
 	}, func(b *decodedBatch) {

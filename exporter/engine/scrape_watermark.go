@@ -3,6 +3,8 @@ package engine
 import (
 	"sync"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -64,15 +66,41 @@ func (e *Engine) behindWatermark() uint64 {
 	return max(e.requiredCount, e.position.Count) - e.position.Count
 }
 
-// watermarkIn returns the sequence number and message count of the last scrape, provided that the
+// hasReplayed reports whether no message after seq was included in a scrape. With a mapping, it does not wait for the events that
+// make up for lost messages, because the checkpoint's mapping and filter may never yield another event.
+func (e *Engine) hasReplayed(seq uint64) bool {
+	if e.behindWatermark() == 0 {
+		return true
+	}
+	return e.active.Mapping != nil && e.status.watermarkSeq > 0 && seq >= e.status.watermarkSeq
+}
+
+// stopWaitingForIgnored ends the wait for scraped messages that the stream has deleted if no event is missing, as happens when the
+// mapping has ignored them. The stream must have no unread message up to seq.
+func (e *Engine) stopWaitingForIgnored(seq uint64) {
+	if e.behindWatermark() == 0 || !e.hasReplayed(seq) {
+		return
+	}
+	scrape := e.watermarkIn(e.position)
+	isFromOlderRelease := scrape.Time == 0
+	if isFromOlderRelease || e.total(collectors.Events) < scrape.Events {
+		return
+	}
+	e.requiredCount = 0
+	if scrape.Time > max(e.position.Time, e.set.Clock()) { // the deleted messages may have ended idle chats
+		e.set.Apply(scrape.Time, &event.Event{HasTime: true, Time: scrape.Time}, nil)
+	}
+}
+
+// watermarkIn returns the position of the last scrape, provided that the
 // scrape was in the same stream and epoch as the given position. Otherwise it returns zero.
-func (e *Engine) watermarkIn(at stream.Position) stream.Applied {
+func (e *Engine) watermarkIn(at stream.Position) stream.Position {
 	e.watermark.mu.Lock()
 	defer e.watermark.mu.Unlock()
 	if e.watermark.at.SameStream(at) {
-		return e.watermark.at.Applied
+		return e.watermark.at
 	}
-	return stream.Applied{}
+	return stream.Position{}
 }
 
 // dropEstimatedCount stops the engine from waiting for messages that its subject filter excludes.

@@ -1,22 +1,99 @@
 package engine
 
+import (
+	"fmt"
+	"strings"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+// nextSettings returns the settings that replace the checkpoint's settings.
+func (e *Engine) nextSettings() config.Config {
+	next := e.cfg
+	if e.keepsMapping() {
+		next.Mapping = e.active.Mapping
+	}
+	return next
+}
+
+// hasPendingSettings reports whether the checkpoint's settings or subject filter still have to be replaced.
+func (e *Engine) hasPendingSettings() bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.settingsPending
+}
+
 // applyPendingSettings switches from the checkpoint's settings to the configured settings, starting
-// with the next message.
+// with the next message. If the switch changes which messages come next, it only requests that the
+// source be reopened.
 //
 // It must not be called until the engine has replayed every message that earlier scrapes included.
 // Replaying those messages with other settings could produce lower counters.
-//
-// After the switch, KPIs are withheld until a checkpoint has been written. Otherwise, a crash could
-// make the switch happen again at a different message.
 func (e *Engine) applyPendingSettings() {
+	if e.status.stream.FilterChange == nil && !e.needsRecount() {
+		e.switchSettings(e.nextSettings())
+		return
+	}
+	e.reopening = true
+	e.stopFollowing(errFilterChanged)
+}
+
+// needsRecount reports whether a new mapping or filter can read the stream from its start, because no event has been counted.
+func (e *Engine) needsRecount() bool {
+	inputChanged := e.status.stream.FilterChange != nil || e.cfg.Mapping.Text() != e.active.Mapping.Text()
+	return e.cfg.Mapping != nil && inputChanged && e.total(collectors.Events) == 0
+}
+
+// prepareReopening makes the switch that applyPendingSettings has requested. No goroutine may be using the source.
+func (e *Engine) prepareReopening() {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if !e.reopening {
+		return
+	}
+	e.reopening = false
+	at := e.position
+	at.Subjects = e.status.stream.Filter
+	if e.needsRecount() {
+		e.log.Info("no event has been counted yet; reading the stream from its start")
+		at = stream.Position{Epoch: at.Epoch + 1}
+		e.set = collectors.New(e.cfg.KPIs)
+		e.recorder = history.NewRecorder(e.set, e.cfg.KPIs.Session.Location)
+		e.mistakes = mistakes.NewDetector(e.log)
+		e.applied = appliedHistory{}
+		e.rejects = rejectHistory{}
+		e.rejectionRun = rejectionRun{}
+		e.requiredCount = 0
+		e.status.LastScrapeTime = 0
+	}
+	e.restartAt(at)
+	e.switchSettings(e.cfg)
+	e.status.Phase = PhaseConnecting // the checkpoint must not end the catch-up before the source is open
+}
+
+// switchSettings puts the settings into effect, and withholds KPIs until a checkpoint has been written.
+// Otherwise, a crash could make the switch happen again at a different message.
+func (e *Engine) switchSettings(next config.Config) {
+	changes := next.ChangesFrom(e.active)
+	if filter := e.status.stream.FilterChange; filter != nil {
+		changes = strings.TrimSuffix(fmt.Sprintf("subjects: %s -> %s, %s", filter.Want, filter.Have, changes), ", ")
+	}
+	e.log.Info("applied changed settings; existing counts are kept", "changes", changes, "from_message", e.position.Seq+1)
+	if next.Mapping.Text() != e.active.Mapping.Text() && e.total(collectors.Events) > 0 {
+		e.log.Info("the usual values were learned with the previous mapping; if the change moves a KPI, run bot-exporter relearn")
+	}
 	e.settingsPending = false
 	e.settingsSaved = false
-	description := e.cfg.ChangesFrom(e.active)
-	e.activate(e.cfg.RecordChange(e.active, e.position.Seq))
-	e.set = e.recorder.Reconfigure(e.cfg.KPIs)
+	e.status.CaughtUp = false
+	e.status.Phase = PhaseCatchingUp
+	e.activate(next.RecordChange(e.active, e.position.Seq, changes))
+	e.set = e.recorder.Reconfigure(next.KPIs)
 	e.digests.reset()
 	e.checkpointer.trigger()
-	e.log.Info("applied changed settings; existing counts are kept", "changes", description, "from_message", e.position.Seq+1)
 }
 
 // awaitsCheckpoint reports whether changed settings or seeded baselines require a checkpoint even though

@@ -50,6 +50,8 @@ func (e *Engine) reconcile(ctx context.Context, m *stream.Mismatch) error {
 		return nil
 	case e.cfg.OnMismatch == config.Halt:
 		return m
+	case m.MatchesNothing && e.keepsMapping(): // a forgotten mapping has changed the default subjects
+		return m
 	case m.Field == "created":
 		return e.adoptRestoredStream(ctx, m)
 	case m.Field == "last_sequence", m.Field == "anchor":
@@ -112,7 +114,6 @@ func (e *Engine) startOver(m *stream.Mismatch) {
 	if e.cfg.OnMismatch == config.Reset {
 		e.activate(e.cfg)
 		e.set = e.recorder.Restart(e.cfg.KPIs)
-		e.settingsPending = false
 		e.settingsSaved = true
 		e.lost = 0
 		e.requiredCount = 0

@@ -27,8 +27,13 @@ func checkForeignRetention(c *jetstream.StreamConfig) error {
 
 // adviseOnForeign replaces Advise for a stream that belongs to someone else. It lists only the settings that can remove a message before
 // the exporter has read it, and asks for no changes, because the stream's other users may depend on them.
-func adviseOnForeign(c *jetstream.StreamConfig) (out []stream.Advice) {
+func adviseOnForeign(info *jetstream.StreamInfo, now time.Time) (out []stream.Advice) {
 	const shortAge = 24 * time.Hour
+	const nearlyFull = 0.9 // a stream deletes whole messages, so it stays below its size limit
+	c := &info.Config
+	fillsQuickly := func(used uint64, limit int64) bool {
+		return limit > 0 && float64(used) >= nearlyFull*float64(limit) && now.Sub(info.State.FirstTime) < shortAge
+	}
 	advise := func(when bool, setting, reason string, args ...any) {
 		if when {
 			reason = fmt.Sprintf(reason, args...) + ", so the exporter can miss messages, especially while it is down"
@@ -37,8 +42,17 @@ func adviseOnForeign(c *jetstream.StreamConfig) (out []stream.Advice) {
 	}
 	advise(c.Storage != jetstream.FileStorage, "storage", "the stream loses its messages when the NATS server stops")
 	advise(c.MaxAge > 0 && c.MaxAge < shortAge, "max_age", "the stream deletes messages after %s", c.MaxAge)
-	advise(c.MaxMsgs > 0, "max_msgs", "the stream keeps only the last %d messages", c.MaxMsgs)
+	advise(fillsQuickly(info.State.Msgs, c.MaxMsgs), "max_msgs", "the stream's limit of %d messages lasts about a day or less", c.MaxMsgs)
+	advise(fillsQuickly(info.State.Bytes, c.MaxBytes), "max_bytes", "the stream's limit of %d bytes lasts about a day or less", c.MaxBytes)
 	advise(c.MaxMsgsPerSubject > 0, "max_msgs_per_subject", "the stream keeps only the last %d messages of each subject",
 		c.MaxMsgsPerSubject)
 	return out
+}
+
+// editCommand returns the start of a command that edits the stream. Without --no-ack, the command would switch acknowledgments on.
+func editCommand(c *jetstream.StreamConfig) string {
+	if c.NoAck {
+		return "nats stream edit " + c.Name + " --no-ack"
+	}
+	return "nats stream edit " + c.Name
 }

@@ -77,7 +77,7 @@ func (s *Source) inspect(ctx context.Context, at stream.Position) (Report, error
 		}
 		current = s.latest.Load()
 	}
-	advice, err := s.advise(&current.Config)
+	advice, err := s.advise(current)
 	if err != nil {
 		return Report{}, err
 	}
@@ -89,9 +89,9 @@ func (s *Source) inspect(ctx context.Context, at stream.Position) (Report, error
 		if len(all) > 0 {
 			stored = "only " + strings.Join(all, " ")
 		}
-		remedy := "correct --nats.subjects"
+		remedy := "correct --nats.subjects, or add the subjects with " + editCommand(&current.Config)
 		if !s.opts.Foreign {
-			remedy += ", or --nats.partition-prefix if you use partitions; " + stream.MappingAdvice
+			remedy = "correct --nats.subjects, or --nats.partition-prefix if you use partitions; " + stream.MappingAdvice
 		}
 		r.Advice = append(r.Advice, stream.Advice{Setting: stream.AdviceSubjects,
 			Reason: fmt.Sprintf("no events can arrive on %s because the stream stores %s; %s", strings.Join(unmatched, " "), stored, remedy)})
@@ -104,11 +104,11 @@ func (s *Source) inspect(ctx context.Context, at stream.Position) (Report, error
 }
 
 // advise returns warnings about the settings of the stream and the server.
-func (s *Source) advise(c *jetstream.StreamConfig) ([]stream.Advice, error) {
+func (s *Source) advise(info *leaderInfo) ([]stream.Advice, error) {
 	if s.opts.Foreign {
-		return adviseOnForeign(c), nil
+		return adviseOnForeign(info.StreamInfo, time.Now().Add(info.clockOffset)), nil
 	}
-	advice, err := Advise(c, s.opts.MaxEventSize)
+	advice, err := Advise(&info.Config, s.opts.MaxEventSize)
 	if limit := s.nc.MaxPayload(); limit > 0 && limit < int64(s.opts.MaxEventSize) {
 		advice = append(advice, stream.Advice{Setting: "max_payload",
 			Reason: fmt.Sprintf("the NATS server rejects events larger than %d bytes, but events.max_bytes allows %d; "+

@@ -28,7 +28,7 @@ func (s *Source) peek(ctx context.Context, at stream.Position) (*stream.Message,
 	case !at.Created.IsZero() && !before.Created.Equal(at.Created):
 		return nil, stream.Info{}, mismatchCreated(at.Created, before.Created)
 	}
-	verified := &verifiedStream{StreamInfo: before, consumerFilter: consumerFilter(s.filter, &before.Config)}
+	verified := s.chooseFilter(before, at)
 	subjects := verified.consumerFilter
 	if len(subjects) == 0 {
 		subjects = []string{">"}

@@ -143,6 +143,9 @@ func (s *Source) open(ctx context.Context, at stream.Position) (info stream.Info
 		return stream.Info{}, err
 	}
 	verified, err := s.verify(ctx, at)
+	if err == nil && s.addSubjects(ctx, verified.Config, at) {
+		verified, err = s.verify(ctx, at)
+	}
 	if errors.Is(err, stream.ErrNoStream) && at.Created.IsZero() && s.opts.Create == nil {
 		err = fmt.Errorf("%w; %s", err, missingStreamAdvice(&s.opts))
 	}
@@ -307,7 +310,7 @@ func (o *Options) explain(nc *nats.Conn, err error) error {
 
 // describe converts the verified stream to a stream.Info. The caller fills in Pending.
 func (s *Source) describe(verified *verifiedStream) stream.Info {
-	return stream.Info{
+	info := stream.Info{
 		Name:               s.opts.Stream,
 		Created:            verified.Created,
 		First:              max(verified.State.FirstSeq, 1), // the server reports 0 for a stream that has never held a message
@@ -317,4 +320,11 @@ func (s *Source) describe(verified *verifiedStream) stream.Info {
 		Replicas:           verified.Config.Replicas,
 		LastAppliedMissing: verified.gone,
 	}
+	if s.opts.Foreign {
+		info.FilterChange = verified.filterChange
+		if len(info.Subjects) == 0 {
+			info.Deleted = uint64(verified.State.NumDeleted)
+		}
+	}
+	return info
 }

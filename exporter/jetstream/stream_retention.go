@@ -52,9 +52,12 @@ func (r Retention) ChangeAdvice(maxAge time.Duration) string {
 	if r.MaxAge() == 0 {
 		current = "forever"
 	}
-	return fmt.Sprintf("stream %[1]s already exists and keeps events %[2]s; to change that, run nats stream edit %[1]s --max-age=%[3]s",
-		r.info.Config.Name, current, model.Duration(maxAge))
+	return fmt.Sprintf("stream %s already exists and keeps events %s; to change that, run %s --max-age=%s",
+		r.info.Config.Name, current, r.EditCommand(), model.Duration(maxAge))
 }
+
+// EditCommand returns the start of a command that edits the stream.
+func (r Retention) EditCommand() string { return editCommand(&r.info.Config) }
 
 // MaxBytes returns the stream's size limit, or 0 if there is no limit.
 func (r Retention) MaxBytes() int64 { return max(r.info.Config.MaxBytes, 0) }

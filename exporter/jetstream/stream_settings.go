@@ -200,7 +200,7 @@ func (s StreamSettings) Config() jetstream.StreamConfig {
 		AllowAtomicPublish: true, // the receiver publishes events in batches
 	}
 	if s.Foreign {
-		c.Description = cmp.Or(s.Description, "copies of the bots' messages, for the bot exporter")
+		c.Description = cmp.Or(s.Description, foreignDescription)
 		c.NoAck = true // A requester would take the acknowledgment for the bot's response.
 		c.AllowAtomicPublish = false
 		c.MaxMsgSize = -1 // The messages contain text, which their owner must also be able to delete.

@@ -21,13 +21,29 @@ const quorumSilence = 5 * time.Second
 // reading before.
 type verifiedStream struct {
 	*jetstream.StreamInfo
-	consumerFilter []string // filter to set on the consumer; empty to read the whole stream
-	gone           bool     // whether the last applied message has been deleted from the stream
+	filter         []string         // the subjects to read
+	filterChange   *stream.Mismatch // set if the configured filter selects other messages than the position's filter
+	consumerFilter []string         // filter to set on the consumer; empty to read the whole stream
+	gone           bool             // whether the last applied message has been deleted from the stream
+}
+
+// chooseFilter selects the filter for reading after a position. With a mapping, the position's filter stays in effect, so that the
+// messages that a scrape has included can be replayed before a new filter applies.
+func (s *Source) chooseFilter(info *jetstream.StreamInfo, at stream.Position) *verifiedStream {
+	v := &verifiedStream{StreamInfo: info, filter: s.filter}
+	if was := canonical(at.Subjects); !at.Created.IsZero() && !sameFilter(was, s.filter, &info.Config) {
+		v.filterChange = &stream.Mismatch{Field: "subjects", Want: subjectList(was), Have: subjectList(s.filter)}
+		if s.opts.Foreign {
+			v.filter = was
+		}
+	}
+	v.consumerFilter = consumerFilter(v.filter, &info.Config)
+	return v
 }
 
 // verify checks that reading can resume at the given position. It returns a *stream.Mismatch if the
-// stream was recreated or ends before the position, or if the subject filter or the last applied
-// message has changed.
+// stream was recreated or ends before the position, or if the last applied message has changed.
+// Without a mapping, a changed subject filter is a mismatch too.
 func (s *Source) verify(ctx context.Context, at stream.Position) (*verifiedStream, error) {
 	info, err := s.settledInfo(ctx, at)
 	if err != nil {
@@ -38,14 +54,14 @@ func (s *Source) verify(ctx context.Context, at stream.Position) (*verifiedStrea
 			return nil, err
 		}
 	}
-	v := &verifiedStream{StreamInfo: info, consumerFilter: consumerFilter(s.filter, &info.Config)}
+	v := s.chooseFilter(info, at)
 	if at.Created.IsZero() {
 		return v, nil
 	}
-	// A first start without the mapping may have matched no message. No totals depend on its filter.
-	adoptsMapping := s.opts.Foreign && at.Count == 0
-	if was := canonical(at.Subjects); !adoptsMapping && !sameFilter(was, s.filter, &info.Config) {
-		return nil, &stream.Mismatch{Field: "subjects", Want: subjectList(was), Have: subjectList(s.filter)}
+	if v.filterChange != nil && !s.opts.Foreign {
+		unmatched := unmatchedFilters(s.filter, possibleSubjects(&info.Config, s.originConfig))
+		v.filterChange.MatchesNothing = len(s.filter) > 0 && len(unmatched) == len(s.filter)
+		return nil, v.filterChange
 	}
 	switch {
 	case at.Seq == 0:

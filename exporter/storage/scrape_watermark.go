@@ -23,6 +23,8 @@ import (
 //	epoch     8 bytes
 //	created   8 bytes of Unix seconds and 4 bytes of nanoseconds
 //	name      the stream name, which NATS limits to 255 bytes, padded with zeros
+//	time      8 bytes, the stored time of the last message in Unix nanoseconds; 0 if written before release 0.10.0
+//	events    8 bytes, see stream.Position.Events
 //	count     8 bytes, the number of messages applied; 0 if written by an earlier release
 //	checksum  4 bytes, CRC32C of everything before it
 const (
@@ -31,7 +33,7 @@ const (
 	watermarkVersion = 1
 	watermarkSize    = 512
 	streamNameStart  = len(watermarkMagic) + 4 + 4 + 8 + 8 + 8 + 4 // offset of the stream name
-	streamNameEnd    = watermarkSize - crcSize - 8                 // end of the stream name's padding
+	streamNameEnd    = watermarkSize - crcSize - 3*8               // end of the stream name's padding
 )
 
 // watermarkFile is the file that holds the scrape watermark, which is the stream position of the
@@ -43,7 +45,7 @@ type watermarkFile struct {
 }
 
 // Watermark returns the stream position of the last scrape, as saved by SetWatermark. The
-// position's subjects, time and hash are not stored. It returns a zero Position if nothing was
+// position's subjects and hash are not stored. It returns a zero Position if nothing was
 // saved, and a *DamageError if the file cannot be read.
 func (s *Store) Watermark() (stream.Position, error) {
 	path := filepath.Join(s.cfg.Dir, watermarkName)
@@ -113,7 +115,9 @@ func encodeWatermark(at stream.Position) ([]byte, error) {
 	b = binary.LittleEndian.AppendUint64(b, uint64(at.Created.Unix()))
 	b = binary.LittleEndian.AppendUint32(b, uint32(at.Created.Nanosecond()))
 	b = append(b, at.Stream...)
-	b = binary.LittleEndian.AppendUint64(b[:streamNameEnd], at.Count)
+	b = binary.LittleEndian.AppendUint64(b[:streamNameEnd], uint64(at.Time))
+	b = binary.LittleEndian.AppendUint64(b, at.Events)
+	b = binary.LittleEndian.AppendUint64(b, at.Count)
 	return appendCRC(b, 0), nil
 }
 
@@ -131,6 +135,11 @@ func decodeWatermark(b []byte) (stream.Position, error) {
 		Stream:  string(b[streamNameStart : streamNameStart+int(n)]),
 		Created: time.Unix(int64(binary.LittleEndian.Uint64(b[32:])), int64(binary.LittleEndian.Uint32(b[40:]))).UTC(),
 		Epoch:   binary.LittleEndian.Uint64(b[24:]),
-		Applied: stream.Applied{Seq: binary.LittleEndian.Uint64(b[16:]), Count: binary.LittleEndian.Uint64(b[streamNameEnd:])},
+		Events:  binary.LittleEndian.Uint64(b[streamNameEnd+8:]),
+		Applied: stream.Applied{
+			Seq:   binary.LittleEndian.Uint64(b[16:]),
+			Time:  int64(binary.LittleEndian.Uint64(b[streamNameEnd:])),
+			Count: binary.LittleEndian.Uint64(b[streamNameEnd+16:]),
+		},
 	}, nil
 }

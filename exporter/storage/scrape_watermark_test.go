@@ -19,7 +19,8 @@ import (
 
 func watermark(n uint64) stream.Position {
 	return stream.Position{
-		Stream: strings.Repeat("S", int(n%256)), Created: time.Unix(1_700_000_000, int64(n)).UTC(), Epoch: n / 3, Applied: stream.Applied{Seq: n << 40, Count: n << 20},
+		Stream: strings.Repeat("S", int(n%256)), Created: time.Unix(1_700_000_000, int64(n)).UTC(), Epoch: n / 3, Applied: stream.Applied{Seq: n << 40, Count: n << 20, Time: int64(n << 30)},
+		Events: n << 10,
 	}
 }
 

@@ -16,6 +16,8 @@ type Position struct {
 	// Applied identifies the last applied message. Its Seq is 0 if there is none. If the messages
 	// that follow were deleted before they were read, Seq is advanced past them.
 	Applied
+	// Events is the number of counted events. It is set only in the position of a scrape, and only with a mapping.
+	Events uint64
 }
 
 // SameStream reports whether both positions are in the same epoch of the same stream, so that their

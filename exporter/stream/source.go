@@ -33,6 +33,12 @@ type Info struct {
 	// read. Without a filter, every gap in the sequence numbers means a lost message.
 	Subjects []string
 	Replicas int // number of servers that store the stream
+	// FilterChange is set if a stream that is read with a mapping has a new Filter. The source keeps reading with the position's
+	// filter until the caller saves Filter in the position and opens the source again.
+	FilterChange *Mismatch
+	// Deleted is the number of messages between First and Last that the stream's owner has deleted. It is set only if the whole
+	// stream is read with a mapping, because other streams hold nothing but events.
+	Deleted uint64
 
 	// LastAppliedMissing is true if the last applied message could not be compared with the stream,
 	// because it was deleted or dropped by the stream's limits.
@@ -105,6 +111,8 @@ type Mismatch struct {
 	Field string
 	Want  string // the value in the checkpoint
 	Have  string // the value in the stream
+	// MatchesNothing is true if the stream stores none of the subjects of a changed filter.
+	MatchesNothing bool
 }
 
 func (m *Mismatch) Error() string {

@@ -33,7 +33,8 @@ func (f *serveFlags) adaptToMapping(d *daemon) error {
 			"name only your bots' subjects, such as support.>", strings.Join(subjects, ","))
 	default:
 		d.source.OnCreate = func() {
-			d.log.Info("the new stream stores your bots' messages with their text, and answers no requests", "details", stream.MappingGuide)
+			d.log.Info("the new stream stores your bots' messages with their text, and answers no requests, so JetStream publishers will "+
+				"time out; if your bots publish with JetStream, run nats stream edit --ack", "details", stream.MappingGuide)
 		}
 	}
 	return nil

@@ -71,19 +71,15 @@ func maxBytesLimit(streamName string, maxBytes int64) streamLimit {
 			return r.SetMaxBytes(ctx, maxBytes, saved)
 		},
 		advice: func(r jetstream.Retention) string {
-			return fmt.Sprintf("stream %[1]s already exists and its size limit is %[2]s; to change that, run nats stream edit %[1]s "+
-				"--max-bytes=%[3]d", streamName, format(r.MaxBytes()), cmp.Or(maxBytes, -1))
+			return fmt.Sprintf("stream %s already exists and its size limit is %s; to change that, run %s --max-bytes=%d",
+				streamName, format(r.MaxBytes()), r.EditCommand(), cmp.Or(maxBytes, -1))
 		},
 	}
 }
 
 // warnAboutIgnoredLimits logs how to change an existing stream whose limits differ from the flags. The
-// exporter changes neither an external stream nor one that it reads with a mapping, because it may have other users.
+// exporter does not change the limits of an external stream, because it may have other users.
 func (d *daemon) warnAboutIgnoredLimits(ctx context.Context, nc *nats.Conn) {
-	unchanged := "a stream on an external NATS server"
-	if d.source.Foreign {
-		unchanged = "an existing stream if --mapping.file is set"
-	}
 	for _, l := range d.limits {
 		r, err := jetstream.LookUpRetention(ctx, nc, d.source.API, d.source.Stream)
 		if errors.Is(err, stream.ErrNoStream) || ctx.Err() != nil {
@@ -94,7 +90,7 @@ func (d *daemon) warnAboutIgnoredLimits(ctx context.Context, nc *nats.Conn) {
 			continue
 		}
 		if _, differs := l.current(r); differs {
-			d.log.Warn(l.flag+" does not change "+unchanged, "advice", l.advice(r))
+			d.log.Warn(l.flag+" does not change a stream on an external NATS server", "advice", l.advice(r))
 		}
 	}
 }

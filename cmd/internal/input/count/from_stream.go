@@ -115,6 +115,7 @@ type streamReader struct {
 	last     uint64 // sequence number of the last message to read, in the stream or in the current segment
 	skipped  uint64 // how many sequence numbers before the position were not to be read
 	total    uint64 // how many sequence numbers are to be read
+	deleted  uint64 // how many of the missing messages ahead were deleted before the read
 
 	segments   []segment // the Ranges that remain to be read
 	streamLast uint64    // sequence number of the stream's last message when the Ranges were located
@@ -132,6 +133,7 @@ func (s *streamReader) begin(now time.Time, info stream.Info) {
 	s.position.Subjects = info.Filter
 	s.position.Seq = info.First - min(1, info.First) // messages that expired before the read do not count as lost
 	s.last = info.Last
+	s.deleted = info.Deleted
 	s.skipped = s.position.Seq
 	s.total = info.Last - s.position.Seq
 }
@@ -225,8 +227,13 @@ func (s *streamReader) apply(m *stream.Message, results []mapping.Result) {
 // countLost counts n messages that were deleted before they could be read. It counts nothing if a
 // subject filter is in use, because the missing sequence numbers may belong to other subjects.
 func (s *streamReader) countLost(n uint64, info stream.Info) {
-	if n > 0 && len(info.Subjects) == 0 && !s.onlyInherit {
-		s.set.AddLost(n)
+	if len(info.Subjects) > 0 || s.onlyInherit {
+		return
+	}
+	earlier := min(n, s.deleted)
+	s.deleted -= earlier
+	if n > earlier {
+		s.set.AddLost(n - earlier)
 	}
 }
 
