@@ -200,6 +200,7 @@ var firingCases = []firingCase{
 	{"BotEventsLate", "1m", `bot_event_delay_seconds_bucket{le="600"} 0x200; bot_event_delay_seconds_bucket{le="3600"} 0+2x200; bot_event_delay_seconds_bucket{le="+Inf"} 0+2x200; bot_event_delay_seconds_count 0+2x200`,
 		[]string{"20m"}, []string{"1h"}},
 	{"BotEventsLost warning", "1m", `bot_events_lost_total 0x30 7x200`, []string{"29m", "95m"}, []string{"60m"}},
+	{"BotEventsLost warning", "1m", `bot_exporter_stream_advice{setting="subject_filter"} _x30 1x60; bot_exporter_stream_advice{setting="max_bytes"} 1x200`, []string{"29m", "100m"}, []string{"35m"}},
 	{"BotEventsLost", "1m", `bot_events_lost_total 0x30 7x30 207x200`, []string{"29m"}, []string{"70m"}},
 	{"BotSeriesNearLimit", "30m", `bot_label_overflow_total{metric="m",label="l"} 0x30 7x200`, []string{"10h", "41h"}, []string{"20h"}},
 

@@ -57,6 +57,9 @@ func streamAlerts() []alertSpec {
 			a.Settings = s
 			a.Expr = lost.Where(">", s.Above).Where("<=", s.Many)
 			a.Threshold = "the number of messages lost in the last {window} is above {above}, but not above {many}"
+			if s.Above < 1 { // The size of a possible loss is unknown, so it cannot be compared with a higher threshold.
+				addPossibleLoss(sel, &a)
+			}
 			if s.Above < s.Many {
 				sel.addAlert(a)
 			}
@@ -74,6 +77,17 @@ func streamAlerts() []alertSpec {
 			Threshold: "label values were replaced by `__other__` more than {above} times in the last {window}",
 		}).namedAs("BotSeriesNearLimit"),
 	}
+}
+
+// addPossibleLoss extends a rule of BotEventsLost to exporters that read only some subjects, and so cannot count lost messages.
+func addPossibleLoss(sel selection, a *Alert) {
+	setting := self.Advice.Label("setting")
+	advice := sel.scope.Of(self.Advice).Is(setting, self.AdviceSubjectFilter).EachOver("last_over_time", scrapeGapTolerance.window())
+	a.Expr = a.Expr.Or(advice.Max(sel.perInstallation(setting)...).Where(">", 0))
+	a.Summary = "Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them " +
+		"({{ if index $labels \"setting\" }}possibly only on other subjects{{ else }}{{ $value | printf \"%.0f\" }} " +
+		"in the last {window:words}{{ end }})."
+	a.Threshold += ". It also fires after a possible loss behind a subject filter"
 }
 
 var eventKind = collectors.Events.Label("kind")

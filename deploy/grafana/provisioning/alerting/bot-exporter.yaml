@@ -2764,7 +2764,9 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: sum by (cluster, namespace, job) (increase(bot_events_lost_total[1h])) > 0 <= 100
+              expr: |-
+                sum by (cluster, namespace, job) (increase(bot_events_lost_total[1h])) > 0 <= 100
+                or max by (cluster, namespace, job, setting) (last_over_time(bot_exporter_stream_advice{setting="subject_filter"}[5m])) > 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2810,7 +2812,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
           description: 'The events in the deleted messages cannot be counted, so the KPIs of job {{ .Labels.job }} for this period will stay too low.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
-          summary: 'Job {{ .Labels.job }}: the NATS stream deleted messages before the exporter read them ({{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour).'
+          summary: 'Job {{ .Labels.job }}: the NATS stream deleted messages before the exporter read them ({{ if index .Labels "setting" }}possibly only on other subjects{{ else }}{{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour{{ end }}).'
         labels:
           module: exporter
           severity: warning

@@ -789,7 +789,9 @@ spec:
             summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
         # Fires if the number of messages lost in the last 1h is above 0, but not above 100.
         - alert: BotEventsLost
-          expr: sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_events_lost_total[1h]))) > 0 <= 100
+          expr: |-
+            sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_events_lost_total[1h]))) > 0 <= 100
+            or max by (cluster, namespace, job, setting) (last_over_time(bot_exporter_stream_advice{setting="subject_filter"}[5m])) > 0
           labels:
             module: exporter
             severity: warning
@@ -797,7 +799,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             description: 'The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
-            summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
+            summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ if index $labels "setting" }}possibly only on other subjects{{ else }}{{ $value | printf "%.0f" }} in the last hour{{ end }}).'
         # Fires if label values were replaced by `__other__` more than 0 times in the last 1d.
         - alert: BotSeriesNearLimit
           expr: sum by (cluster, namespace, job, metric, label) (max without (instance, pod) (increase(bot_label_overflow_total[1d]))) > 0
