@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"html"
 	"os/exec"
@@ -24,7 +25,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// twinHistory has the same simulated chats as events and in a foreign format, each in a stream and in a file.
+// twinHistory has the same simulated chats as events and in a foreign format, each in a stream and in a file. The foreign
+// messages leave out the fields that they can inherit.
 type twinHistory struct {
 	url, mapping, eventFile, foreignFile string
 	release                              time.Time
@@ -37,12 +39,21 @@ func newTwinHistory(t *testing.T, days int) twinHistory {
 	h := twinHistory{release: end.Add(-20 * time.Hour)}
 	var own, foreign []embedded.Message
 	var ownLines, foreignLines strings.Builder
+	latest := map[string][3]string{} // the bot, channel and user of each chat ID
 	for at, e := range simulate.New(simulate.Config{Seed: 1, Start: end.AddDate(0, 0, -days), ChatsPerHour: 60, Flat: true, Punctual: true}).Until(end) {
 		e.Source = "/nats"
 		e.Version = map[bool]string{true: "1.0", false: "1.1"}[at.Before(h.release)]
 		event := e.AppendJSON(nil, "")
+		sparse := *e
+		if known := latest[e.Chat]; e.Chat != "" && known[0] == e.Bot && known[1] == e.Channel {
+			sparse.Bot, sparse.Channel = "", ""
+			if known[2] == e.User && e.Kind.String() == "message.user" {
+				sparse.User = ""
+			}
+		}
+		latest[e.Chat] = [3]string{e.Bot, e.Channel, cmp.Or(e.User, latest[e.Chat][2])}
 		message := fmt.Appendf(nil, `{"kind":%q,"at":%d,"release":%q,"message":{"text":%q},"data":%s}`,
-			e.Kind, e.Time, e.Version, privateText, e.AppendData(nil))
+			e.Kind, e.Time, e.Version, privateText, sparse.AppendData(nil))
 		own = append(own, embedded.Message{Subject: "bot.events.all", Stored: at, Data: event})
 		foreign = append(foreign, embedded.Message{Subject: "support.all", Stored: at, Data: message})
 		fmt.Fprintf(&ownLines, "%s\n", event)
@@ -67,6 +78,9 @@ func TestEveryCommandGivesTheSameResultsWithAMapping(t *testing.T) {
 	variable := regexp.MustCompile(`(?m)^.*(--nats.url|--events=|bot_exporter_|process_start).*\n`)
 	for _, command := range [][]string{
 		{"replay"},
+		{"replay", "--bot=shop", "--channel=web", from, to},
+		{"report", "--format=csv", "--channel=whatsapp", from, to},
+		{"why", "BotCSATLow", "--bot=shop", "--max-events=10000", to},
 		{"report", "--format=csv", from, to},
 		{"chats", "--format=csv", from, to},
 		{"why", "BotHandoverRateHigh", "--bot=shop", to},
@@ -83,6 +97,7 @@ func TestEveryCommandGivesTheSameResultsWithAMapping(t *testing.T) {
 				require.Greater(t, len(want), 50, stderr)
 				code, got, stderr := runCommand(t, "", slices.Concat(command, input[1])...)
 				assert.Equal(t, wantCode, code, stderr)
+				assert.NotContains(t, stderr, "rejected events")
 				assert.Equal(t, variable.ReplaceAllString(want, ""), variable.ReplaceAllString(got, ""))
 			})
 		}
