@@ -87,7 +87,10 @@ func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, ord
 		})
 	} else {
 		sorter := eventSorter{cfg: cfg.Events}
-		sorter.cfg.Mapped = cfg.Mapping != nil
+		if cfg.Mapping != nil {
+			sorter.cfg.Mapped = true
+			sorter.inheritance = newSortedInheritance(cfg.KPIs)
+		}
 		order, err = applySorted(ctx, &sorter, decode, result.Dated, apply)
 		result.TempFileErr = sorter.tempFileErr
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/spool"
+	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
@@ -22,6 +23,9 @@ type eventSorter struct {
 	sorter spool.Sorter
 	record []byte
 	order  sequence // of the file
+
+	inheritance *sortedInheritance // nil without a mapping
+	prefix      codec.Writer       // scratch space
 
 	tempFileErr error // why events had to be sorted in memory; set by each
 }
@@ -45,13 +49,35 @@ func (s *eventSorter) add(stored int64, e *event.Event, reject *event.Reject) er
 		return nil // Ticks cannot be encoded, and only a copy of a stream needs them.
 	default:
 		s.order.observe(stored, e)
-		// The ID is stored apart, because the decoder would refuse the ID of a mapped event if it is empty or long.
-		s.record = binary.AppendUvarint(append(s.record[:0], validEvent), uint64(len(e.ID)))
-		s.record = append(s.record, e.ID...)
-		e.ID = "-"
-		s.record = e.AppendJSON(s.record, s.cfg.TypePrefix)
+		s.encodeEvent(stored, e)
 	}
 	return s.sorter.Add(spool.Key{stored, int64(s.sorter.Len())}, s.record)
+}
+
+// encodeEvent sets s.record. A mapped event has a prefix with its ID, which the decoder would refuse if it is empty or long.
+func (s *eventSorter) encodeEvent(stored int64, e *event.Event) {
+	s.prefix.Reset()
+	if s.inheritance != nil {
+		s.prefix.String(e.ID)
+		s.inheritance.save(&s.prefix, stored, *e)
+		e.ID = "-"
+	}
+	s.record = binary.AppendUvarint(append(s.record[:0], validEvent), uint64(len(s.prefix.Bytes())))
+	s.record = append(s.record, s.prefix.Bytes()...)
+	s.record = e.AppendJSON(s.record, s.cfg.TypePrefix)
+}
+
+// decodeEvent reads the output of encodeEvent.
+func (s *eventSorter) decodeEvent(decoder *event.Decoder, stored int64, record []byte, e *event.Event) error {
+	length, size := binary.Uvarint(record[1:])
+	rest := record[1+size:]
+	if err := decoder.Decode(nil, rest[length:], e); err != nil || s.inheritance == nil {
+		return err
+	}
+	prefix := codec.NewReader(rest[:length])
+	e.ID = prefix.String()
+	s.inheritance.complete(prefix, stored, e)
+	return prefix.Close()
 }
 
 // each applies the messages in time order. Messages with equal times keep the order of the file, or
@@ -72,12 +98,9 @@ func (s *eventSorter) each(ctx context.Context, apply applyFunc) error {
 	return sorter.Each(func(k spool.Key, record []byte) error {
 		switch record[0] {
 		case validEvent:
-			length, size := binary.Uvarint(record[1:])
-			rest := record[1+size:]
-			if err := decoder.Decode(nil, rest[length:], &e); err != nil {
+			if err := s.decodeEvent(decoder, k[0], record, &e); err != nil {
 				return fmt.Errorf("BUG: a valid event became invalid while it was sorted: %w", err)
 			}
-			e.ID = string(rest[:length])
 			apply(k[0], &e, nil)
 		case ignoredMessage:
 			e = event.Event{Mapped: true}
