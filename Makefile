@@ -361,6 +361,7 @@ bench: $(TOOLS)/nats-server $(TOOLS)/bento $(TOOLS)/prometheus ## Measure speed,
 	$(GO) test -run '^$$' -bench Capacity -benchtime 1x ./deploy/test/deploytest
 	$(GO) test -run '^$$' -bench ReportPage -benchtime 3x -timeout 30m ./deploy/test/deploytest
 	$(GO) test -run '^$$' -bench 'HistoryReport|Recording|Baselines' -benchtime 10x -timeout 60m ./exporter/report
+	$(GO) test -run '^$$' -bench RememberedChats -benchtime 1x ./exporter/mapping
 	$(GO) test -run '^$$' -bench BaselineSnapshot ./collectors
 	$(GO) test -run '^$$' -bench 'LargeChatLog|LastHour' -benchtime 1x -timeout 30m ./cmd/bot-exporter
 	$(GO) test -run '^$$' -bench WhyOnLargeStream -benchtime 1x -timeout 30m ./cmd/bot-exporter

@@ -30,10 +30,11 @@ chats:
 feedback:
   # How long the exporter remembers a bot response or a CSAT rating after it was last sent or rated.
   # Within this time, another rating replaces the earlier rating. After this time, it is counted as
-  # a new rating.
+  # a new rating. Mapped events can also inherit from a closed chat for this long.
   window: 7d
   # Maximum number of bot responses to remember for feedback ratings. The same limit applies
-  # separately to CSAT ratings. At the limit, the least recently used entry is removed.
+  # separately to CSAT ratings, and to the chats that mapped events inherit from. At the limit, the
+  # least recently used entry is removed.
   max_messages: 1000000
 
 users:
