@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
@@ -96,4 +97,25 @@ func TestOpeningHoursOfAHelpDeskAreNoPeak(t *testing.T) {
 func TestBadDayLiesAboveTheUsualHandoverRate(t *testing.T) {
 	chart := findPanel(t, allDashboards(t), "bot-handover", "Chat handover rate over time")
 	assertBadDay(t, chart, "handover", 10, 4, 0.14)
+}
+
+func TestTotalsLeaveOutTheBotsThatNeverSendTheEvents(t *testing.T) {
+	h, end := hourlyHistory(t, 2, map[string]float64{
+		`bot_csat_offered_total{bot="full"}`: 10, `bot_csat_score_count{bot="full"}`: 3,
+		`bot_csat_offered_total{bot="a"}`: 0, `bot_csat_score_count{bot="a"}`: 5,
+		`bot_csat_offered_total{bot="b"}`: 7, `bot_csat_score_count{bot="b"}`: 0,
+		`bot_chats_started_total{bot="full"}`: 10, `bot_handover_chats_total{bot="full"}`: 3,
+		`bot_chats_started_total{bot="a"}`: 10, `bot_handover_chats_total{bot="a"}`: 0,
+		`bot_users_active{bot="full",window="7d"}`: 10, `bot_handover_users_active{bot="full",window="7d"}`: 3,
+		`bot_users_active{bot="a",window="7d"}`: 10, `bot_handover_users_active{bot="a",window="7d"}`: 0,
+		`bot_reviewable_responses_total{bot="full"}`: 2.25, `bot_feedback_ratings{bot="full"}`: 1,
+		`bot_reviewable_responses_total{bot="a"}`: 0, `bot_feedback_ratings{bot="a"}`: 1,
+	})
+	b := newBoard(Defaults(), chatsModule(), nil, nil)
+	for _, k := range []collectors.KPI{collectors.ResponseRate, collectors.ChatsHandoverRate, collectors.UsersHandoverRate, collectors.NoFeedback} {
+		t.Run(k.Name, func(t *testing.T) {
+			require.InDeltaMapValues(t, map[string]float64{thisPeriod: 30}, shownLines(t, b.kpi(k), h, end, ".*"), 1e-9)
+			require.Empty(t, shownLines(t, b.kpi(k), h, end, "a|b"))
+		})
+	}
 }
