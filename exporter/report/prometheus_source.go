@@ -74,7 +74,7 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 			return nil, err
 		}
 	}
-	if result.senders, err = p.senders(ctx, result.sampledPart(timetext.TimeRange{From: q.Previous.From, To: q.Period.To})); err != nil {
+	if result.senders, err = p.senders(ctx, result.sampledPart(q.Previous), result.sampledPart(q.Period)); err != nil {
 		return nil, err
 	}
 	result.Summary = result.ofSameInput()

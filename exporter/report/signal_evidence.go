@@ -46,17 +46,21 @@ func sendersIn(families []metric.Family) collectors.Senders {
 	return senders
 }
 
-// senders is like sendersIn for the counters that Prometheus has in the period. They include all earlier events.
-func (p *Prometheus) senders(ctx context.Context, period timetext.TimeRange) (collectors.Senders, error) {
+// senders is like sendersIn for the counters that Prometheus has in the periods, which include all earlier events. Each period has
+// its own query, because servers limit the time range of a query.
+func (p *Prometheus) senders(ctx context.Context, periods ...timetext.TimeRange) (collectors.Senders, error) {
+	periods = slices.DeleteFunc(periods, func(period timetext.TimeRange) bool { return period.Length() <= 0 })
 	senders := collectors.Senders{}
 	for _, signal := range trackedSignals() {
-		series, err := p.queryInstant(ctx, func() (string, error) { return p.Writer.BotsWith(signal.Evidence, period.Length()) }, period.To)
-		if err != nil {
-			return nil, err
-		}
 		senders[signal] = map[string]bool{}
-		for _, s := range series {
-			senders[signal][string(s.Metric[model.LabelName(metric.Bot.Name)])] = true
+		for _, period := range periods {
+			series, err := p.queryInstant(ctx, func() (string, error) { return p.Writer.BotsWith(signal.Evidence, period.Length()) }, period.To)
+			if err != nil {
+				return nil, err
+			}
+			for _, s := range series {
+				senders[signal][string(s.Metric[model.LabelName(metric.Bot.Name)])] = true
+			}
 		}
 	}
 	return senders, nil

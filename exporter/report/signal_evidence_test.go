@@ -2,6 +2,7 @@ package report
 
 import (
 	"regexp"
+	"slices"
 	"testing"
 	"time"
 
@@ -121,7 +122,8 @@ func TestCurrentKPIsAreUnknownWithoutTheirEvents(t *testing.T) {
 	sheet, err := Current(set.Families(), now, nil)
 	require.NoError(t, err)
 	requireValues(t, &Report{Sheet: *sheet}, map[string]string{"Missed handover rate|partial|web": "", "Missed handover rate|stopped|web": "1"})
-	sheet, err = CurrentByBot(set.Families(), now, nil, collectors.UnansweredRequests)
+	missed := slices.DeleteFunc(collectors.PerChatKPIs(), func(k collectors.KPI) bool { return k.Name != "Missed handover rate" })
+	sheet, err = CurrentByBot(set.Families(), now, nil, missed...)
 	require.NoError(t, err)
 	requireValues(t, &Report{Sheet: *sheet}, map[string]string{"Missed handover rate|partial": "", "Missed handover rate|writes": "1"})
 }
