@@ -35,6 +35,7 @@ var legacyLabels = map[uint64]map[string][]metric.Label{
 	3: {
 		"bot_chats_outcome_total":    {metric.OneOf("outcome", "escalated", "unengaged", "resolved", "abandoned", "contained")},
 		"bot_events_total":           {metric.OneOf("kind", legacyKinds...)},
+		"bot_events_ignored_total":   {metric.OneOf("reason", "test")},
 		"bot_events_rejected_total":  {EventsRejected.Label("reason")},
 		"bot_feedback_changes_total": {metric.OneOf("from", legacyRatings...), metric.OneOf("to", legacyRatings...)},
 	},

@@ -74,7 +74,7 @@ func (l *contactLog) restart(t *testing.T, without string) {
 	}
 	l.state = New(l.state.cfg, l.state.pairs)
 	require.NoError(t, l.state.Restore(func(name string, version uint64, get func(*codec.Reader)) error {
-		if name == without {
+		if _, isSaved := saved[name]; !isSaved || name == without {
 			return codec.ErrMissingSection
 		}
 		r := codec.NewVersionReader(version, saved[name])

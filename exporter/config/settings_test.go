@@ -26,7 +26,7 @@ func TestFingerprintCoversEverySetting(t *testing.T) {
 		for i := range v.NumField() {
 			name := path + "." + v.Type().Field(i).Name
 			field := func(c *Config) reflect.Value { return at(c).Field(i) }
-			if name == "KPIs.Session.Key" {
+			if name == "KPIs.Session.Key" || name == "Events.Mapped" { // no settings; decoders derive Mapped from the mapping
 				continue
 			}
 			if f := v.Field(i); f.Kind() == reflect.Struct {
