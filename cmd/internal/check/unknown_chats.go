@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -26,6 +27,11 @@ type unknownChats struct {
 
 	isKnown          map[uint64]bool // by the hash of the chat ID
 	known, knownLate int             // all known chats, and the chats that became known after an event was skipped
+
+	first, now         int64           // times of the first and the current event
+	greeted            map[uint64]bool // the chats whose first event was a skipped bot message, too late to answer a question before the input
+	knownAfterGreeting int
+	missing            map[string]bool // the first missing field of each skipped event
 }
 
 type pendingRejection struct {
@@ -34,20 +40,23 @@ type pendingRejection struct {
 }
 
 const (
-	maxPending = 10_000
-	minStrays  = 3
+	maxPending    = 10_000
+	minStrays     = 3
+	maxReplyDelay = int64(5 * time.Minute)
 )
 
 func newUnknownChats() unknownChats {
 	return unknownChats{skipped: map[event.Kind]int{}, inherited: map[event.Kind]int{}, strays: map[event.Kind]int{},
-		contradicting: map[event.Kind]int{}, isKnown: map[uint64]bool{}}
+		contradicting: map[event.Kind]int{}, isKnown: map[uint64]bool{}, greeted: map[uint64]bool{}, missing: map[string]bool{}}
 }
 
 // inherit completes a valid event, even if the filter will exclude it. If that fails, it either adds a rejection or skips the event.
 func (c *checker) inherit(where position, m eventfile.Message, e *event.Event, hints []lint.Finding) (findings []lint.Finding, skip bool) {
 	u := &c.trial.unknown
 	inherits := e.Incomplete() != nil
-	c.explainer.Inherit(cmp.Or(m.Stored, e.Time), e)
+	u.now = cmp.Or(m.Stored, e.Time, u.now)
+	u.first = cmp.Or(u.first, u.now)
+	c.explainer.Inherit(u.now, e)
 	reject := e.Incomplete()
 	if reject == nil {
 		u.addComplete(e, inherits)
@@ -59,6 +68,7 @@ func (c *checker) inherit(where position, m eventfile.Message, e *event.Event, h
 		return findings, false
 	}
 	if c.filter.mayMatch(m) {
+		u.missing[strings.TrimPrefix(reject.Field, "data.")] = true
 		u.addSkipped(e, pendingRejection{where, findings})
 	}
 	return nil, true
@@ -83,6 +93,9 @@ func (u *unknownChats) addComplete(e *event.Event, inherited bool) {
 	if seen {
 		u.knownLate++
 	}
+	if u.greeted[id] {
+		u.knownAfterGreeting++
+	}
 }
 
 func (u *unknownChats) addSkipped(e *event.Event, rejection pendingRejection) {
@@ -99,6 +112,7 @@ func (u *unknownChats) addSkipped(e *event.Event, rejection pendingRejection) {
 	if !seen && len(u.isKnown) < maxSeenMessages {
 		u.isKnown[id] = false
 		u.strays[e.Kind]++
+		u.greeted[id] = e.Kind == event.MessageBot && !e.Proactive && u.now-u.first > maxReplyDelay
 	}
 }
 
@@ -132,13 +146,15 @@ func (u *unknownChats) summary() string {
 	if counts == nil {
 		return ""
 	}
-	return "These events cannot be counted, because no earlier event of their chat names the bot, channel and user: " +
+	fields := strings.Join(slices.Sorted(maps.Keys(u.missing)), " or ")
+	return "These events cannot be counted, because no earlier event of their chat names the " + fields + ": " +
 		strings.Join(counts, ", ") + ". That is normal only for chats that began before the first message read."
 }
 
 // warnings returns a sentence for each pattern that older chats do not explain.
 func (u *unknownChats) warnings(isBrief bool) (list []string) {
-	if u.knownLate >= minStrays && 2*u.knownLate > u.known {
+	mostAreKnownLate := u.knownLate >= minStrays && 2*u.knownLate > u.known
+	if mostAreKnownLate || u.knownAfterGreeting >= minStrays {
 		list = append(list, fmt.Sprintf("in %d of %d chats, events arrive before the event that names the bot, channel and user, so the "+
 			"exporter rejects them; set those fields in each chat's first event, or yield empty for it", u.knownLate, u.known))
 	}

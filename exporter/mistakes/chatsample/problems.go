@@ -47,8 +47,12 @@ func (s *Sample) Problems(since int64) []Problem {
 		}
 	}
 	list := splits.problems()
+	netTooLate := 0 // of all bots, because they often share a help desk and a mapping
+	for _, bot := range bots {
+		netTooLate += bot.tooLate - bot.answered
+	}
 	for name, bot := range bots {
-		for _, text := range bot.problems(s.IsBrief()) {
+		for _, text := range bot.problems(s.IsBrief(), netTooLate) {
 			list = append(list, Problem{Bot: name, Text: text})
 		}
 	}
@@ -148,7 +152,7 @@ func (t *botTally) addUsers(chatID uint32, p part) {
 	t.mostShared = max(t.mostShared, t.shared[p.firstUser], t.shared[p.secondUser])
 }
 
-func (t *botTally) problems(isBrief bool) (texts []string) {
+func (t *botTally) problems(isBrief bool, netTooLate int) (texts []string) {
 	warnIf := func(condition bool, format string, args ...any) {
 		if condition {
 			texts = append(texts, fmt.Sprintf(format, args...))
@@ -158,7 +162,8 @@ func (t *botTally) problems(isBrief bool) (texts []string) {
 		"in every event, or make the chat IDs unique")
 
 	withAgent := t.answered + t.tooLate + t.unrequested
-	warnIf(t.tooLate >= minChats && t.tooLate > t.answered, "in %d of %d chats with a human agent, the acceptance found no waiting chat, "+
+	isOftenTooLate := max(t.tooLate, netTooLate) >= minChats && t.tooLate > t.answered
+	warnIf(isOftenTooLate, "in %d of %d chats with a human agent, the acceptance found no waiting chat, "+
 		"so the handover counts as missed; do not send chat.ended when the bot hands over, and if agents take longer than "+
 		"chats.operator_timeout, set data.via to ticket", t.tooLate, withAgent)
 	// Agents also step in unasked now and then, and a short input may have only such chats.

@@ -24,6 +24,7 @@ type channelStats struct {
 	events, ignored, duplicates int
 	traced, directMessages      int // events that were derived from traces, and messages that were not
 	userMessages, replies       int
+	botMessages                 int
 	requests, accepted          int // handover requests and acceptances
 	answered, ratings           int // requests that a human agent accepted, and rated messages and chats
 	// messages counts the messages from users, bots and human agents. reusedIDs counts the messages
@@ -113,6 +114,8 @@ func (s *channelStats) addEvent(f *session.Fact) {
 	switch f.Kind {
 	case event.MessageUser:
 		s.userMessages++
+	case event.MessageBot:
+		s.botMessages++
 	case event.HandoverRequested:
 		s.requests++
 	case event.HandoverAccepted:
@@ -311,7 +314,23 @@ func (ex *Explainer) Summary() (counts, warnings []string) {
 			}
 		}
 	}
+	if ex.onlyHumansAnswer() {
+		warnings = append(warnings, "only human agents answer, so no chat counts as contained; send a message.bot event for each of "+
+			"the bot's responses, and message.operator only for human agents")
+	}
 	return counts, warnings
+}
+
+// onlyHumansAnswer reports whether the input has answers, but no bot messages. It looks at all channels, because human agents may
+// serve some channels alone.
+func (ex *Explainer) onlyHumansAnswer() bool {
+	var chats, replies, botMessages int
+	for _, s := range ex.allStats {
+		chats += s.chats
+		replies += s.replies
+		botMessages += s.botMessages
+	}
+	return !ex.table && chats > maxCoincidences && replies > 0 && botMessages == 0
 }
 
 func (s *channelStats) describeCounts() string {

@@ -58,7 +58,7 @@ func TestWarningsStartAtTheirThresholds(t *testing.T) {
 	} {
 		t.Run(c.warning, func(t *testing.T) {
 			for want, change := range map[string]func(*channelStats){"": c.below, c.warning: c.reached} {
-				p := &channelStats{bot: "shop", channel: "web", events: 100, timed: 100, userMessages: 40, replies: 30, chats: 20, users: 15, messages: 80}
+				p := &channelStats{bot: "shop", channel: "web", events: 100, timed: 100, userMessages: 40, replies: 30, botMessages: 30, chats: 20, users: 15, messages: 80}
 				change(p)
 				_, warnings := (&Explainer{allStats: []*channelStats{p}}).Summary()
 				if want == "" {
@@ -96,7 +96,7 @@ func TestEventsAddUpInChannelStats(t *testing.T) {
 	explainer.End()
 	one := func(value string) distinctValues { return distinctValues{1, map[string]struct{}{value: {}}} }
 	require.Equal(t, []*channelStats{{
-		bot: "shop", channel: "web", events: 12, ignored: 1, duplicates: 1, directMessages: 3, userMessages: 1, replies: 1, requests: 1, accepted: 1, messages: 3,
+		bot: "shop", channel: "web", events: 12, ignored: 1, duplicates: 1, directMessages: 3, userMessages: 1, replies: 1, botMessages: 2, requests: 1, accepted: 1, messages: 3,
 		idleTimeout: 30 * time.Minute, answered: 1, ratings: 1,
 		csatRatings: 2, maxScore: 4, users: 1, chats: 1, outcomes: [len(channelStats{}.outcomes)]int{session.Escalated: 1}, timed: 12, clamped: 1, tooOld: 1,
 		errors: one("timeout"), topics: one("returns"), agents: one("faq"), keys: one("sale"), sources: one("/bots/shop"),
