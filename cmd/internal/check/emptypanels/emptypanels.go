@@ -65,7 +65,7 @@ func New() *Tracker {
 func (t *Tracker) Add(e *event.Event) {
 	t.unmet = slices.DeleteFunc(t.unmet, func(n need) bool {
 		if n.Kind != "" && n.Kind != e.Kind.String() {
-			return n.OtherKind == e.Kind.String()
+			return n.OtherKind != "" && n.OtherKind == e.Kind.String()
 		}
 		return n.Field == "" || slices.ContainsFunc(n.fields, func(f event.Field) bool { return f.IsSet(e) })
 	})

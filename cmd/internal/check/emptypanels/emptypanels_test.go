@@ -92,3 +92,9 @@ func TestMessageOfAHumanAgentReplacesAcceptances(t *testing.T) {
 		require.Equal(t, want, slices.ContainsFunc(s.Missing(), func(n Need) bool { return n.Kind == "handover.accepted" }), kind)
 	}
 }
+
+func TestTickMeetsNoNeed(t *testing.T) {
+	s := New()
+	s.Add(&event.Event{})
+	require.Equal(t, New().Missing(), s.Missing())
+}
