@@ -36,6 +36,7 @@ func (t *State) Inherit(e *event.Event, now int64) {
 	if e.Bot == "" && o.overlaps {
 		e.Ambiguous = slices.ContainsFunc(list, func(other origin) bool { return other.bot() != o.bot() && other.names.Value().fit(e) })
 	}
+	inheritTest(e, o, now)
 	if e.LacksBotOrChannel() {
 		e.Inherit(o.bot(), o.names.Value().channel)
 	}
@@ -53,9 +54,10 @@ func (t *State) Inherit(e *event.Event, now int64) {
 func (t *State) newOrigin(e *event.Event) (origin, bool) {
 	if !e.LacksBotOrChannel() {
 		names := pairNames{e.Bot, e.Channel}
-		o := origin{names: unique.Make(names)}
+		o := origin{names: unique.Make(names), isTest: e.IsTest()}
 		if c := t.openChat(names, e.Chat); c != nil {
 			o.user = c.user
+			o.isTest = false
 		}
 		return o, true
 	}
@@ -83,6 +85,20 @@ func (t *State) openChat(names pairNames, id string) *chat {
 		return nil
 	}
 	return t.chats.At(i)
+}
+
+// inheritTest makes an event that inherits from a test chat a test, because a help desk or a survey tool cannot know the environment.
+func inheritTest(e *event.Event, o *origin, now int64) {
+	inherits := e.LacksBotOrChannel() || e.LacksUser()
+	switch {
+	case inherits && o.isTest && e.Env == "":
+		e.Env = "test"
+	case inherits || !e.Kind.Has(event.OpensChat):
+	case o.isOpen(now):
+		o.isTest = o.isTest && e.IsTest()
+	default:
+		o.isTest = e.IsTest()
+	}
 }
 
 // inheritUser sets e.UserKey, and updates the user of the event's chat.

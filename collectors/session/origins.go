@@ -22,6 +22,7 @@ type origin struct {
 	user     table.Key // zero if unknown
 	closes   int64     // stream time at which the chat times out or has ended, or of a later event such as a rating
 	overlaps bool      // another bot's chat with the same ID was open at the same time
+	isTest   bool      // the chat began with a test event, and its complete events have been tests since
 }
 
 func (o *origin) bot() string { return o.names.Value().bot }
@@ -141,6 +142,7 @@ func (o *origins) freeze() func(*codec.Writer) {
 			w.Word(chat.user.Lo)
 			w.Int(chat.closes)
 			w.Bool(chat.overlaps)
+			w.Bool(chat.isTest)
 		}
 	})
 }
@@ -161,6 +163,7 @@ func (o *origins) load(r *codec.Reader) {
 			chat.user = table.Key{Hi: r.Word(), Lo: r.Word()}
 			chat.closes = r.Int()
 			chat.overlaps = r.Bool()
+			chat.isTest = r.Bool()
 			list = append(list, chat)
 		}
 		o.replace(chats, list)

@@ -204,6 +204,20 @@ func TestClosedChatPassesOnItsLastUserOnlyWhereOneIsRequired(t *testing.T) {
 	assert.Equal(t, ada, c.apply(0, fields{"type": "message.user", "chat": 7}).UserKey)
 }
 
+func TestEventsThatInheritFromATestChatAreTests(t *testing.T) {
+	c := newCounter(t, collectors.Defaults())
+	envOfSurvey := func() string { return c.apply(0, fields{"type": "csat.submitted", "chat": 7}).Env }
+	c.say("0s chat.started bot=shop channel=web user=u env=test")
+	c.restart()
+	c.say("0s message.user")
+	assert.Equal(t, "test", envOfSurvey())
+	assert.NotContains(t, c.metrics(), "shop")
+
+	c.say("1h chat.started bot=shop channel=web user=u")
+	c.say("0s message.bot bot=shop channel=web env=test")
+	assert.Empty(t, envOfSurvey(), "a real chat has reused the ID")
+}
+
 func TestRememberedChatsHaveALimitAndExpire(t *testing.T) {
 	cfg := collectors.Defaults()
 	cfg.Session.MaxMessages = 3

@@ -21,6 +21,7 @@ func (s *sortedInheritance) save(w *codec.Writer, stored int64, e event.Event) {
 	s.inFileOrder.Inherit(stored, &e)
 	w.String(e.Bot)
 	w.String(e.Channel)
+	w.String(e.Env)
 	w.Word(e.UserKey[0])
 	w.Word(e.UserKey[1])
 }
@@ -29,12 +30,15 @@ func (s *sortedInheritance) save(w *codec.Writer, stored int64, e event.Event) {
 func (s *sortedInheritance) complete(r *codec.Reader, stored int64, e *event.Event) {
 	bot := r.String()
 	channel := r.String()
+	env := r.String()
 	user := [2]uint64{r.Word(), r.Word()}
 	s.inTimeOrder.Inherit(stored, e)
 	if e.LacksBotOrChannel() && bot != "" && channel != "" {
 		e.Inherit(bot, channel)
+		e.Env = env
 	}
 	if e.LacksUser() && e.Bot == bot && e.Channel == channel {
 		e.UserKey = user
+		e.Env = env
 	}
 }
