@@ -2,6 +2,7 @@ package mapping
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/itchyny/gojq"
 )
@@ -47,6 +48,7 @@ func (g *entryGuard) guard(q *gojq.Query) {
 	switch {
 	case q == nil || len(q.Patterns) > 1: // The operator ?// needs the errors.
 	case q.Op == gojq.OpPipe:
+		unnest(q)
 		g.guard(q.Right)
 		if g.loops(q.Left) {
 			q.Right = &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeTry, Try: &gojq.Try{Body: q.Right, Catch: call("_caught")}}}
@@ -64,6 +66,26 @@ func (g *entryGuard) guard(q *gojq.Query) {
 	default:
 		g.guard(q.Term.Query)
 	}
+}
+
+// unnest turns .a[].b[] | f into .a[] as $_entry | $_entry.b[] | f, so that an entry without b does not end the outer loop.
+func unnest(q *gojq.Query) {
+	left := q.Left.Term
+	if left == nil {
+		return
+	}
+	end := 1 + slices.IndexFunc(left.SuffixList, func(s *gojq.Suffix) bool { return s.Iter })
+	if end > 0 && end < len(left.SuffixList) && left.SuffixList[end].Optional {
+		end++
+	}
+	if end == 0 || end == len(left.SuffixList) || left.SuffixList[end].Optional {
+		return
+	}
+	rest := call("$_entry")
+	rest.Term.SuffixList = left.SuffixList[end:]
+	left.SuffixList = left.SuffixList[:end]
+	q.Right = &gojq.Query{Left: rest, Op: gojq.OpPipe, Patterns: q.Patterns, Right: q.Right}
+	q.Patterns = []*gojq.Pattern{{Name: "$_entry"}}
 }
 
 // loops reports whether a query contains a loop, such as .events[].

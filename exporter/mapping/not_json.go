@@ -34,13 +34,14 @@ func withUnknownBody(p *Program) *gojq.Query {
 			*pair = gojq.ObjectKeyVal{Key: name, Val: call(pair.Key)}
 		}
 	})
+	counted := countedQueries(program)
 	visit(program, func(q *gojq.Query) {
-		switch q.Op {
-		case gojq.OpPipe:
+		switch {
+		case counted[q] || len(q.Patterns) > 1: // The operator ?// would catch the error.
+		case q.Op == gojq.OpPipe:
 			q.Left = call("_or_unknown", q.Left)
-		case gojq.OpAdd:
+		case q.Op == gojq.OpAdd:
 			*q = gojq.Query{FuncDefs: q.FuncDefs, Term: call("_add_known", q.Left, q.Right).Term}
-		default:
 		}
 	})
 	visit(program, func(t *gojq.Term) {
@@ -62,6 +63,17 @@ func withUnknownBody(p *Program) *gojq.Query {
 	})
 	program.FuncDefs = append(mustParse(unknownDefinitions).FuncDefs, program.FuncDefs...)
 	return program
+}
+
+// countedQueries returns the parts of a program in which the number of results matters, so that one unknown value cannot stand for them.
+func countedQueries(program *gojq.Query) map[*gojq.Query]bool {
+	counted := map[*gojq.Query]bool{}
+	visit(program, func(t *gojq.Term) {
+		if t.Array != nil || t.Reduce != nil || t.Foreach != nil {
+			visit(&gojq.Query{Term: t}, func(q *gojq.Query) { counted[q] = true })
+		}
+	})
+	return counted
 }
 
 func signature(name string, arity int) string { return fmt.Sprintf("%s/%d", name, arity) }

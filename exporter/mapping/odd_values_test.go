@@ -47,6 +47,18 @@ func TestBadEntryDoesNotCostItsBatch(t *testing.T) {
 	}
 }
 
+func TestEntryWithoutItsListDoesNotEndTheOuterLoop(t *testing.T) {
+	const message = `{"key":"m","entry":[{"m":[1,2]},{},{"m":[3]}]}`
+	const first, last = `{"message":"1"} {"message":"2"} `, `{"message":"3"}`
+	for loop, want := range map[string]string{
+		`.entry[].m[]`: first + "invalid_value: mapping " + last,
+		`.entry[]?[.key][] as $m | select(.key) | $m`: first + "invalid_value: mapping " + last,
+		`.entry[].m[]?`: first + last,
+	} {
+		assert.Equal(t, want, describeResults(decode(t, loop+" | "+chat+`{type: "message.bot", message: .}`, message)), loop)
+	}
+}
+
 func TestErrorsOtherwiseBehaveAsInJQ(t *testing.T) {
 	const reply = `def reply: ` + chat + `{type: "message.bot", message: .}; `
 	for program, want := range map[string]string{
@@ -88,7 +100,8 @@ func TestOnlyTheSubjectAndHeadersCanIgnoreAMessageThatIsNotJSON(t *testing.T) {
 			`. as {$event} | select($event)`, `{event} | select(.event)`, `if $subject[1] == "ping" then select(.event) else empty end`,
 			`if .event then . elif $subject[1] == "a" then . else empty end`, `if $subject[1] == "turn" then . else error end`,
 			`def f($e): select($e == "a"); f(.event)`, `select(.event | test("a")?)`, `{type: "custom"}`, `def f: f; f`,
-			`.event as $e | {$e} | select(.e == "a")`, `.event as $e | select({$e} == {e: "a"})`,
+			`.event as $e | {$e} | select(.e == "a")`, `.event as $e | select({$e} == {e: "a"})`, `. as {$c} ?// $d | select($c)`,
+			`select([.[] | 1] | length > 1)`,
 		},
 	} {
 		for _, program := range programs {
