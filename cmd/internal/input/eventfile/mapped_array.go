@@ -28,8 +28,9 @@ func chooseArrayMode(in io.Reader, d *mapping.Decoder) (arrayMode, error) {
 	s.foreign = true
 	err := s.enterArray()
 	var sample [][]byte
-	var size, split, wrapped int // the sample's bytes, and its events in either mode
-	for err == nil && s.inArray && size <= maxValueBytes && max(split, wrapped) <= maxSampleEvents {
+	var size, tried int    // the sample's bytes, and the number of elements that were tried alone
+	var split, wrapped int // the events of those elements in either mode
+	for err == nil && s.inArray && size <= maxValueBytes {
 		var m Message
 		m, err = s.next()
 		if len(m.Payload) == 0 {
@@ -40,20 +41,26 @@ func chooseArrayMode(in io.Reader, d *mapping.Decoder) (arrayMode, error) {
 		}
 		sample = append(sample, m.Payload)
 		size += len(m.Payload)
-		split += len(validEvents(d, unwrapSaved(m.Payload)))
-		wrapped += len(eventsOfArray(d, m.Payload))
+		if max(split, wrapped) <= maxSampleEvents {
+			tried++
+			split += len(validEvents(d, unwrapSaved(m.Payload)))
+			wrapped += len(eventsOfArray(d, m.Payload))
+		} else if wrapped == 0 {
+			return splitElements, nil
+		}
 	}
 	if len(sample) == 0 || ignoreEOF(err) != nil {
 		return wholeArray, ignoreEOF(err)
 	}
-	isLarge := err == nil
-	if isLarge {
-		sample = sample[:(len(sample)+1)/2] // within the limits of one message
+	isComplete := err != nil
+	if isComplete && len(eventsOfArray(d, sample...)) > 0 {
+		return wholeArray, nil
 	}
+	isLarge := !isComplete || wrapped > maxSampleEvents
+	// This part is within the limits of one message. It has each element twice, which reveals a program that removes repetitions.
+	sample = slices.Repeat(sample[:(tried+3)/4], 2)
 	whole := eventsOfArray(d, sample...)
 	switch {
-	case len(whole) > 0 && !isLarge:
-		return wholeArray, nil
 	case split > wrapped, len(whole) == 0 && failsOnEmptyArray(d):
 		return splitElements, nil
 	case isLarge && slices.Equal(whole, eventsOfWrapped(d, sample)): // The program does not combine elements.

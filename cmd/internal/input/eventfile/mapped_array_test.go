@@ -58,6 +58,8 @@ func TestArrayIsSplitOnlyIfTheProgramNeedsThat(t *testing.T) {
 		"largest message":            {`.[] | event`, arrayOfChats(many - 1), 1, many - 1},
 		"large":                      {`event`, arrayOfChats(many), many, many},
 		"large with map":             {`map(event)[]`, arrayOfChats(many), many, many},
+		"large with a slice":         {`.[:8000][] | event`, arrayOfChats(many + 9), 1, 8000},
+		"too large to combine":       {`unique[] | event`, arrayOfChats(many), 1, 0},
 		"large with combined values": {`unique_by(.c % 3)[] | event`, arrayOfChats(many), 1, 3},
 	} {
 		t.Run(name, func(t *testing.T) {
