@@ -39,6 +39,8 @@ func TestOutputForRightAndWrongResults(t *testing.T) {
 		{"a greeting in some chats", `(select(.step == 0 and .n % 5 == 0) | .e | {type: "message.bot", chat, time}), .e`, ""},
 		{"the bot as a human agent", `.e + if .step == 1 then {type: "message.operator"} else {} end`, ""},
 		{"two bots end a few chats at the handover", `select(.n < 3) | .e.bot = ["shop", "bank"][.n % 2] | .e, (select(.step == 3) | .e + {type: "chat.ended"})`, ""},
+		{"guests without a user", `.e + if .n % 4 == 2 then {user: null} else {} end`, ""},
+		{"some guests log in", `.e + if .n % 5 == 0 and .step == 6 then {user: "member \(.n)"} else {} end`, ""},
 		{"a survey with its own IDs", `.e + if .step == 6 then {chat: "s\(.n)"} else {} end`, ""},
 		{"a constant channel", `.e + if .step == 6 then {channel: "web"} else {} end`, ""},
 		{"a constant bot and channel", `.e + if .step == 1 then {bot: "shop", channel: "web"} else {} end`, ""},

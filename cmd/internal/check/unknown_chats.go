@@ -31,6 +31,7 @@ type unknownChats struct {
 	first, now         int64           // times of the first and the current event
 	greeted            map[uint64]bool // the chats whose first event was a skipped bot message, too late to answer a question before the input
 	knownAfterGreeting int
+	newStrays          int             // chats that began with a skipped user message, after all chats from before the input had timed out
 	missing            map[string]bool // the first missing field of each skipped event
 }
 
@@ -44,6 +45,8 @@ const (
 	minStrays     = 3
 	maxReplyDelay = int64(5 * time.Minute)
 )
+
+const firstEventAdvice = "set bot, channel and user in each chat's first event; a chat that has no user ID at all can use its own ID"
 
 func newUnknownChats() unknownChats {
 	return unknownChats{skipped: map[event.Kind]int{}, inherited: map[event.Kind]int{}, strays: map[event.Kind]int{},
@@ -69,7 +72,7 @@ func (c *checker) inherit(where position, m eventfile.Message, e *event.Event, h
 	}
 	if c.filter.mayMatch(m) {
 		u.missing[strings.TrimPrefix(reject.Field, "data.")] = true
-		u.addSkipped(e, pendingRejection{where, findings})
+		u.addSkipped(e, pendingRejection{where, findings}, c.explainer.IdleTimeout(e.Channel))
 	}
 	return nil, true
 }
@@ -98,7 +101,7 @@ func (u *unknownChats) addComplete(e *event.Event, inherited bool) {
 	}
 }
 
-func (u *unknownChats) addSkipped(e *event.Event, rejection pendingRejection) {
+func (u *unknownChats) addSkipped(e *event.Event, rejection pendingRejection, idleTimeout time.Duration) {
 	u.skipped[e.Kind]++
 	if !u.hasChat {
 		u.pending = append(u.pending, rejection)
@@ -113,6 +116,9 @@ func (u *unknownChats) addSkipped(e *event.Event, rejection pendingRejection) {
 		u.isKnown[id] = false
 		u.strays[e.Kind]++
 		u.greeted[id] = e.Kind == event.MessageBot && !e.Proactive && u.now-u.first > maxReplyDelay
+		if e.Kind == event.MessageUser && u.now-u.first > int64(idleTimeout) {
+			u.newStrays++
+		}
 	}
 }
 
@@ -158,6 +164,11 @@ func (u *unknownChats) warnings(isBrief bool) (list []string) {
 		list = append(list, fmt.Sprintf("in %d of %d chats, events arrive before the event that names the bot, channel and user, so the "+
 			"exporter rejects them; set those fields in each chat's first event, or yield empty for it", u.knownLate, u.known))
 	}
+	// Some users do come back to an old chat. If no user message has inherited, the last warning applies.
+	if u.newStrays >= minStrays && 4*u.newStrays > u.known && u.inherited[event.MessageUser] > 0 {
+		list = append(list, fmt.Sprintf("%d of %d chats begin with a user message that has nothing to inherit from, so the exporter "+
+			"rejects it; %s", u.newStrays, len(u.isKnown), firstEventAdvice))
+	}
 	sharesIDs := u.contradicting[event.MessageUser] > 0
 	for _, kind := range event.Kinds() {
 		if n := u.contradicting[kind]; n >= minStrays && !sharesIDs {
@@ -176,7 +187,7 @@ func (u *unknownChats) warnings(isBrief bool) (list []string) {
 		}
 		advice := "set chat to the same ID as in the user's messages, or read more messages if those chats are older"
 		if kind == event.MessageUser {
-			advice = "set bot, channel and user in each chat's first event; a chat that has no user ID at all can use its own ID"
+			advice = firstEventAdvice
 		}
 		list = append(list, fmt.Sprintf("events of type %s never match a chat to inherit from, so the exporter rejects %s; %s",
 			kind, cli.Plural(u.skipped[kind], "event"), advice))

@@ -97,9 +97,10 @@ type botTally struct {
 
 	answered, tooLate, unrequested int // chats with a human agent
 
-	withUser, wrongUser int
-	shared              map[uint32]int // for each user, the chats that also have another user
-	mostShared          int
+	withUser, chatAsUser int
+	passive              map[uint32]int // for each second user who never acts, the chats
+	shared               map[uint32]int // for each user, the chats that also have another user
+	mostShared           int
 }
 
 // kinds returns the kinds of events in all parts of a chat.
@@ -123,7 +124,7 @@ func (t *botTally) addHandover(c *chat, p part) {
 	case p.kinds&byAgent == 0:
 	case p.answered:
 		t.answered++
-	case p.kinds.has(event.HandoverRequested):
+	case p.agentLater:
 		t.tooLate++
 	case !p.agentFirst && !c.kinds().has(event.HandoverRequested):
 		t.unrequested++
@@ -136,20 +137,35 @@ func (t *botTally) addUsers(chatID uint32, p part) {
 	if p.firstUser == 0 {
 		return
 	}
+	if t.shared == nil {
+		t.shared = map[uint32]int{}
+		t.passive = map[uint32]int{}
+	}
 	t.withUser++
 	neverActs := p.secondUser == 0 && p.otherUser != 0 && p.otherUser != p.firstUser
-	if neverActs || p.secondUser == chatID {
-		t.wrongUser++
+	if p.secondUser == chatID || neverActs && p.otherUser == chatID {
+		t.chatAsUser++
+	} else if neverActs {
+		t.passive[p.otherUser]++
 	}
 	if p.secondUser == 0 {
 		return
 	}
-	if t.shared == nil {
-		t.shared = map[uint32]int{}
-	}
 	t.shared[p.firstUser]++
 	t.shared[p.secondUser]++
 	t.mostShared = max(t.mostShared, t.shared[p.firstUser], t.shared[p.secondUser])
+}
+
+// wrongUsers counts the chats whose second user is not a person. A passive user in a single chat may be a guest who has logged in,
+// unless most chats have such a user.
+func (t *botTally) wrongUsers() int {
+	wrong := t.chatAsUser
+	for _, chats := range t.passive {
+		if chats > 1 || 2*len(t.passive) > t.withUser {
+			wrong += chats
+		}
+	}
+	return wrong
 }
 
 func (t *botTally) problems(isBrief bool, netTooLate int) (texts []string) {
@@ -181,8 +197,9 @@ func (t *botTally) problems(isBrief bool, netTooLate int) (texts []string) {
 		"no waiting chat; unless those chats began before the first message read, use the same data.chat as in the user's messages", strays)
 
 	const userAdvice = "set data.user only to the ID of the person who is chatting, and leave it out of the events that lack that ID"
-	warnIf(t.wrongUser >= minChats && 10*t.wrongUser >= t.withUser, "%d of %d chats have a second user who is probably the bot, a human "+
-		"agent, a constant or the chat's ID, so users are miscounted; "+userAdvice, t.wrongUser, t.withUser)
+	wrongUsers := t.wrongUsers()
+	warnIf(wrongUsers >= minChats && 10*wrongUsers >= t.withUser, "%d of %d chats have a second user who is probably the bot, a human "+
+		"agent, a constant or the chat's ID, so users are miscounted; "+userAdvice, wrongUsers, t.withUser)
 	warnIf(t.mostShared >= minSharedChats && 2*t.mostShared > t.withUser, "the same user takes part in %d of %d chats beside another user, "+
 		"and is probably the bot or a constant; send the bot's messages as message.bot, "+userAdvice, t.mostShared, t.withUser)
 	return texts

@@ -52,6 +52,7 @@ type part struct {
 	otherUser             uint32 // hash of a user ID in any other event, unless it is firstUser
 
 	agentFirst bool // a human agent appeared before the bot, so the request may be older than the input
+	agentLater bool // a human agent appeared after a request, which a file that starts with the newest event never shows
 	answered   bool // a human agent ended a wait, or nobody waited because the request was a ticket
 	ambiguous  bool // an event may have inherited the wrong bot
 	deliberate bool // a proactive message or a transfer explains why the chat has several parts
@@ -142,6 +143,9 @@ func (p *part) add(f *session.Fact) {
 	}
 	if byAgent.has(f.Kind) && !p.kinds.has(event.ChatStarted) && !p.kinds.has(event.MessageBot) {
 		p.agentFirst = true
+	}
+	if byAgent.has(f.Kind) && p.kinds.has(event.HandoverRequested) {
+		p.agentLater = true
 	}
 	p.answered = p.answered || f.Accepted || f.Via == event.ViaTicket
 	p.ambiguous = p.ambiguous || f.Ambiguous

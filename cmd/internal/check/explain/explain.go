@@ -239,3 +239,14 @@ func (ex *Explainer) closeChat(ended *session.Chat) *openChat {
 	c.stats.addChat(c, ended)
 	return c
 }
+
+// IdleTimeout returns the idle timeout of a channel. For "", it returns the longest timeout of the channels seen so far.
+func (ex *Explainer) IdleTimeout(channel string) time.Duration {
+	timeout := ex.timeouts(channel).Idle
+	if channel == "" {
+		for _, s := range ex.allStats {
+			timeout = max(timeout, s.idleTimeout)
+		}
+	}
+	return timeout
+}

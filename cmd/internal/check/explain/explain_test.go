@@ -156,7 +156,7 @@ func TestIntegrationMistakesAreDetected(t *testing.T) {
 			return []event.Event{{Kind: event.MessageUser, User: "user"}, {Kind: event.MessageBot}}
 		},
 		"found 9 accepted handovers but no handover requests": func(i int) []event.Event {
-			return []event.Event{{Kind: event.MessageUser, User: user(i)}, {Kind: event.HandoverAccepted}, {Kind: event.MessageOperator}}
+			return []event.Event{{Kind: event.MessageUser, User: user(i)}, {Kind: event.HandoverAccepted}, {Kind: event.MessageOperator}, {Kind: event.MessageBot}}
 		},
 		"18 of 36 messages reuse an earlier message ID": func(i int) []event.Event {
 			question, answer := event.Event{Kind: event.MessageUser, User: user(i), Message: "q"}, event.Event{Kind: event.MessageBot, Message: "a"}
