@@ -34,6 +34,23 @@ type Checkpoint struct {
 	days []history.File // the finished days of the report history that Sections includes
 }
 
+// addNumber adds an optional section that holds a number, unless the number is 0.
+func (cp *Checkpoint) addNumber(section string, n uint64) {
+	if n > 0 {
+		cp.Sections = append(cp.Sections, codec.Section{Name: section, Version: 1, Write: func(w *codec.Writer) { w.Uint(n) }})
+	}
+}
+
+// number returns the number that addNumber has stored, or 0.
+func (cp *Checkpoint) number(section string) uint64 {
+	for _, s := range cp.Raw {
+		if s.Name == section {
+			return codec.NewVersionReader(s.Version, s.Data).Uint()
+		}
+	}
+	return 0
+}
+
 // restoreState decodes the checkpoint's KPI state and returns it with the settings that produced
 // it. It fails if the checkpoint's partition or pseudonymization key differs from the
 // configuration, because continuing would mix incompatible data.

@@ -64,6 +64,7 @@ type Engine struct {
 	requiredCount  uint64
 	lost           uint64    // number of messages that the broker lost after they had been applied or scraped
 	earlyDeletions uint64    // how many of the missing messages ahead were deleted before the first start
+	drainedAtStart uint64    // the value of status.drainedToSeq in the checkpoint
 	possibleLossAt time.Time // when the stream last dropped unread messages that may have matched the filter
 	status         Status
 }
@@ -127,7 +128,8 @@ func (e *Engine) restore() error {
 		e.plainDecoder = event.NewDecoder(e.cfg.Events)
 		e.log.Warn("--mapping.file is not set; using the previous mapping until an event in the exporter's own format arrives")
 	}
-	e.restoreEarlyDeletions(cp)
+	e.earlyDeletions = cp.number(earlyDeletionsSection)
+	e.drainedAtStart = cp.number(drainedSection)
 	e.position = cp.Position
 	e.lost = cp.Lost
 	e.requiredCount = cp.Count + max(cp.Gate, cp.Seq) - cp.Seq
@@ -165,6 +167,8 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 			return
 		}
 		if e.keepsMapping() && e.hasReplayed(m.Seq-1) && e.isOwnEvent(m) {
+			e.log.Warn("dropping the previous mapping, because an event in the exporter's own format has arrived; if other messages still " +
+				"need the mapping, set --mapping.file")
 			e.switchSettings(e.cfg)
 		}
 		if m.Seq > e.digests.next { // the next state digest was due in a gap before this message, so compute it now
@@ -277,7 +281,10 @@ func (e *Engine) snapshotCheckpoint(since *counterSnapshot) (*Checkpoint, *count
 		Position: e.position, Fingerprint: e.fingerprint, KeyID: e.cfg.KeyID, Gate: e.position.Seq + e.behindWatermark(), Lost: e.lost,
 		Sections: append(e.set.Sections(), e.recorder.Section()), History: e.applied.list(), days: e.recorder.Finished(),
 	}
-	e.saveEarlyDeletions(cp)
+	cp.addNumber(earlyDeletionsSection, e.earlyDeletions)
+	if drained := max(e.drainedAtStart, e.status.drainedToSeq); drained > cp.Seq {
+		cp.addNumber(drainedSection, drained)
+	}
 	err := now.decreased(since)
 	return cp, now, err
 }

@@ -12,13 +12,17 @@ import (
 // possibleLossShownFor is how long the status includes possibleLoss.
 const possibleLossShownFor = time.Hour
 
+// drainedSection is an optional checkpoint section that says up to where a filtered stream had no unread message. Without it, a restart
+// would report a possible loss whenever the bots have been quiet for longer than the stream's retention.
+const drainedSection = "drained_to"
+
 var possibleLoss = stream.Advice{Setting: self.AdviceSubjectFilter,
 	Reason: "the stream deleted messages before the exporter reached them, and it is unknown how many of them matched --nats.subjects; " +
 		"see deploy/runbooks/BotEventsLost.md"}
 
 // warnIfOvertaken reports a possible loss if the start of a filtered stream has moved past unread messages.
 func (e *Engine) warnIfOvertaken(first uint64) {
-	if len(e.status.stream.Subjects) == 0 || first <= e.readToSeq()+1 {
+	if len(e.status.stream.Subjects) == 0 || first <= max(e.readToSeq(), e.drainedAtStart)+1 {
 		return
 	}
 	if time.Since(e.possibleLossAt) >= possibleLossShownFor {
@@ -81,5 +85,8 @@ func (e *Engine) noteDropped(first uint64) {
 // noteDrained records that the stream leader has found nothing left to read.
 func (e *Engine) noteDrained(info stream.Info) {
 	e.noteDropped(info.First)
+	if info.Last > e.readToSeq() {
+		e.checkpointer.forced.Store(true) // so that the next regular checkpoint is not skipped
+	}
 	e.status.drainedToSeq = max(e.status.drainedToSeq, info.Last)
 }

@@ -1,7 +1,5 @@
 package engine
 
-import "github.com/bot-exporter/bot-exporter/collectors/codec"
-
 // earlyDeletionsSection is an optional checkpoint section that exists only during the first catch-up.
 const earlyDeletionsSection = "early_deletions"
 
@@ -15,18 +13,4 @@ func (e *Engine) countLost(missing uint64) uint64 {
 	}
 	e.set.AddLost(missing - early)
 	return missing - early
-}
-
-func (e *Engine) saveEarlyDeletions(cp *Checkpoint) {
-	if n := e.earlyDeletions; n > 0 {
-		cp.Sections = append(cp.Sections, codec.Section{Name: earlyDeletionsSection, Version: 1, Write: func(w *codec.Writer) { w.Uint(n) }})
-	}
-}
-
-func (e *Engine) restoreEarlyDeletions(cp *Checkpoint) {
-	for _, s := range cp.Raw {
-		if s.Name == earlyDeletionsSection {
-			e.earlyDeletions = codec.NewVersionReader(s.Version, s.Data).Uint()
-		}
-	}
 }

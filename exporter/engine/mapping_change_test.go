@@ -201,3 +201,25 @@ func TestPossibleLossBehindAFilterIsShownForAnHour(t *testing.T) {
 		require.Empty(t, r.Status().Advice)
 	})
 }
+
+func TestRestartReportsNoLossOfMessagesThatWereKnownNotToMatch(t *testing.T) {
+	t.Parallel()
+	cfg, store := mappedConfig(t, chatMapping), &memoryStore{}
+	fastWatch(&cfg)
+	b := teamBroker("m")
+	b.filter = []string{"support.>"}
+	r := run(t, cfg, b, store)
+	r.waitLive(1)
+	_, err := r.SaveCheckpoint()
+	require.NoError(t, err)
+	b.change(func(b *fakeBroker) { b.end = 3 })
+	r.waitFor("the check", func() bool { return r.Status().drainedToSeq == 3 })
+	require.NoError(t, r.close())
+
+	b = teamBroker("---m")
+	b.first = 4
+	b.filter = []string{"support.>"}
+	r = run(t, cfg, b, store)
+	r.waitLive(4)
+	require.Empty(t, r.Status().Advice)
+}

@@ -134,6 +134,7 @@ func (e *Engine) restartAt(at stream.Position) {
 	e.status.target = 0
 	e.status.firstSeq = 0
 	e.status.drainedToSeq = 0
+	e.drainedAtStart = 0
 }
 
 // checkCoversWatermark detects that the broker has lost messages that were already counted in a
