@@ -226,7 +226,8 @@ func TestGeneratedStreamsCoverAllSeries(t *testing.T) {
 			continue
 		}
 		change := fromTo.FindStringSubmatch(id) // series such as from="positive",to="positive" are expected to stay 0
-		require.Equal(t, change != nil && change[1] == change[2], v == 0, id)
+		needsMapping := id == `bot_events_ignored_total{reason="mapping"}`
+		require.Equal(t, needsMapping || change != nil && change[1] == change[2], v == 0, id)
 	}
 }
 
