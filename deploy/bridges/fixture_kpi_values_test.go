@@ -1,7 +1,9 @@
 package bridges
 
 import (
+	"bytes"
 	"encoding/json"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -26,8 +28,8 @@ var (
 	chats = map[string]string{
 		"bot-framework/accepted":                 "1 1 0  0 0  1 30 0  -",
 		"bot-framework/declined":                 "2 2 0  1 0  0 - -  -",
-		"bot-framework/escalated":                "1 2 0  0 0  1 - 1  -", // Dynamics 365 does not tell the bot that a human accepted
-		"bot-framework/escalated-contact-center": "1 2 0  0 0  1 - 1  -",
+		"bot-framework/escalated":                "1 2 0  0 0  1 - -  -", // Dynamics 365 does not tell the bot that a human accepted
+		"bot-framework/escalated-contact-center": "1 2 0  0 0  1 - -  -",
 		"bot-framework/solved":                   "2 2 0  1 0  0 - -  -",
 		"bot-framework/solved-teams":             "2 2 0  1 0  0 - -  -",
 		"botpress/abandoned":                     "1 1 0  0 0  1 - 1  -",
@@ -41,21 +43,24 @@ var (
 		"twilio/accepted":                        "3 1 2  0 0  1 35 0  -",
 		"twilio/solved":                          "2 2 0  1 0  0 - -  -",
 		"dialogflow-cx/abandoned":                "2 2 0  0 1  0 - -  -",
-		"dialogflow-cx/handed-over":              "1 1 0  0 0  1 - 1  -", // Dialogflow is not told that a human accepted
+		"dialogflow-cx/handed-over":              "1 1 0  0 0  1 - -  -", // Dialogflow is not told that a human accepted
 		"dialogflow-cx/solved":                   "2 2 0  1 0  0 - -  -",
-		"rasa/6-handovers":                       "13 0 0  0 0.285714  5 - 1  -", // seven chats; in two of them, the user cancels the handover
+		"rasa/6-handovers":                       "13 0 0  0 0.285714  5 - -  -", // seven chats; in two of them, the user cancels the handover
 		"rasa/solved":                            "2 4 0  1 0  0 - -  1",
-		"rasa/handed-over":                       "2 2 0  0 0  1 - 1  -", // Rasa is not told that a human accepted
+		"rasa/handed-over":                       "2 2 0  0 0  1 - -  -", // Rasa is not told that a human accepted
 		"rasa/declined":                          "2 2 0  1 0  0 - -  -",
 		"rasa/mantle":                            "2 3 0  1 0  0 - -  1",
-		"rasa/mantle-handed-over":                "2 2 0  0 0  1 - 1  -",
+		"rasa/mantle-handed-over":                "2 2 0  0 0  1 - -  -",
 		"rasa/restart":                           "2 2 0  1 0  0 - -  -", // /restart is not counted as a message
-		"rasa/no-operators":                      "1 1 0  0 0  1 - 1  -",
+		"rasa/no-operators":                      "1 1 0  0 0  1 - -  -",
 	}
 )
 
 // later is an event for another bot that advances stream time, so that all earlier chats end.
 const later = `{"specversion": "1.0", "id": "1", "source": "/later", "type": "bot.custom", "time": "2026-01-20T00:00:00Z", "data": {"bot": "later", "channel": "web", "event": "later"}}`
+
+// earlierAgent is a format for an event before the period that shows that a bot has human agents. Missed handovers are unknown without it.
+const earlierAgent = `{"specversion": "1.0", "id": "1", "source": "/earlier", "type": "bot.message.operator", "time": "2026-01-01T00:00:00Z", "data": {"bot": %q, "channel": "web", "chat": "earlier"}}` + "\n"
 
 // testChat checks the KPIs that a report computes from a fixture's events.
 func testChat(t *testing.T, name string, events []byte) {
@@ -63,6 +68,11 @@ func testChat(t *testing.T, name string, events []byte) {
 	want, ok := chats[name]
 	if !ok {
 		return
+	}
+	if strings.HasSuffix(name, "/abandoned") {
+		var first struct{ Data struct{ Bot string } }
+		require.NoError(t, json.NewDecoder(bytes.NewReader(events)).Decode(&first))
+		events = append(fmt.Appendf(nil, earlierAgent, first.Data.Bot), events...)
 	}
 	file := filepath.Join(t.TempDir(), "events.ndjson")
 	require.NoError(t, os.WriteFile(file, append(events, later...), 0o600))
