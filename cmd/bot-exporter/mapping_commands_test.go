@@ -45,7 +45,7 @@ func newTwinHistory(t *testing.T, days int) twinHistory {
 		e.Version = map[bool]string{true: "1.0", false: "1.1"}[at.Before(h.release)]
 		event := e.AppendJSON(nil, "")
 		sparse := *e
-		if known := latest[e.Chat]; e.Chat != "" && known[0] == e.Bot && known[1] == e.Channel {
+		if known := latest[e.Chat]; e.Chat != "" && known[0] == e.Bot && known[1] == e.Channel && e.Kind.String() != "chat.started" {
 			sparse.Bot, sparse.Channel = "", ""
 			if known[2] == e.User && e.Kind.String() == "message.user" {
 				sparse.User = ""
@@ -156,7 +156,10 @@ func TestStoredMessagesGiveAMappedExporterItsHistory(t *testing.T) {
 		require.Zero(t, d.Stop(syscall.SIGTERM))
 		code, _, stderr := runCommand(t, "", "check", "--nats", h.url, "--nats.stream=SUPPORT", "--storage.path="+dir)
 		assert.Zero(t, code, stderr)
-		assert.Contains(t, stderr, "1000 events, 0 rejected")
+		var checked, ofOlderChats int
+		_, err := fmt.Sscanf(stderr, "%d events, 0 rejected, 0 hints; left out %d", &checked, &ofOlderChats)
+		require.NoError(t, err, stderr)
+		assert.Equal(t, 1000, checked+ofOlderChats)
 		code, got, stderr := runCommand(t, "", slices.Concat([]string{"report", "--format=csv", h.url, "--nats.stream=SUPPORT",
 			"--storage.path=" + dir}, strings.Split("--"+strings.Replace(period, "&", "&--", 1), "&"))...)
 		assert.Zero(t, code, stderr)

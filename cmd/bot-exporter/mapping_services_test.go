@@ -43,7 +43,7 @@ func (s *services) publishStage(chat, stage int) {
 		expect("bot_messages_total", 2)
 		if escalates {
 			send("bot", `{"event":"escalated","session":%d}`, chat)
-			expect("bot_handover_requests_total", 1)
+			expect("bot_handover_chats_total", 1)
 		}
 	case stage == 2 && escalates:
 		for range 2 { // The help desk retries.
