@@ -91,13 +91,23 @@ func TestSlightDisorderHidesNoMistake(t *testing.T) {
 	require.Contains(t, out, "have the same user")
 }
 
-func TestInputWithOnlyLateRatingsPasses(t *testing.T) {
-	const rating = `{"type":"csat.submitted","chat":1,"score":5}`
-	out := transcript(t, rating, "- --strict --mapping.file="+testutil.TempFile(t, "m.jq", "."), "")
-	require.Contains(t, out, "left out 1 event of unknown chats\nexit code 0")
+func TestOnlyAFewRatingsPassWithoutAnyChat(t *testing.T) {
+	const rating = `{"e":{"type":"csat.submitted","chat":"old","score":5}}` + "\n"
+	flags := "--strict --mapping.file=" + testutil.TempFile(t, "m.jq", ".e")
+	few := strings.Repeat(rating, 10)
+	many := few + rating
+	require.Contains(t, transcript(t, few, "- "+flags, ""), "left out 10 events of unknown chats\nexit code 0")
+	require.Regexp(t, "11 rejected.*\nexit code 1", transcript(t, many, "- "+flags, ""))
+
+	flags += " --last=11 "
+	require.Regexp(t, "11 rejected.*\nexit code 1", transcript(t, "", flags+serveTeamStream(t, many+many), ""))
+	out := transcript(t, "", flags+serveTeamStream(t, inheritingChats()+many), "")
+	require.Contains(t, out, "left out 11 events of unknown chats\nexit code 0")
 }
 
-func TestLastMessagesMayAllBelongToOlderChats(t *testing.T) {
+// serveTeamStream stores each line as a message in a new stream, and returns the flags that select the stream.
+func serveTeamStream(t *testing.T, lines string) string {
+	t.Helper()
 	url := natstest.Embedded(t).URL()
 	nc, err := nats.Connect(url)
 	require.NoError(t, err)
@@ -106,16 +116,21 @@ func TestLastMessagesMayAllBelongToOlderChats(t *testing.T) {
 	require.NoError(t, err)
 	_, err = js.AddStream(&nats.StreamConfig{Name: "TEAM"}, nats.Context(t.Context()))
 	require.NoError(t, err)
-	for line := range strings.Lines(inheritingChats()) {
+	for line := range strings.Lines(lines) {
 		_, err := nc.RequestWithContext(t.Context(), "TEAM", []byte(line))
 		require.NoError(t, err)
 	}
+	return "--nats --nats.stream=TEAM --nats.url=" + url
+}
+
+func TestLastMessagesMayAllBelongToOlderChats(t *testing.T) {
+	source := serveTeamStream(t, inheritingChats())
 	for program, want := range map[string]string{
 		`.e`:                 "0 rejected, 0 hints; left out 6 events",
 		`.e | del(.channel)`: "6 rejected",
 		`.e + if .n == 29 then {channel: null} else {} end`: "6 rejected",
 	} {
-		flags := "--nats --last=6 --nats.stream=TEAM --nats.url=" + url + " --mapping.file=" + testutil.TempFile(t, "m.jq", program)
+		flags := source + " --last=6 --mapping.file=" + testutil.TempFile(t, "m.jq", program)
 		require.Contains(t, transcript(t, "", flags, ""), want, program)
 	}
 }

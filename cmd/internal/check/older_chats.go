@@ -21,18 +21,22 @@ var followUps = []event.Kind{
 	event.HandoverAccepted, event.MessageOperator, event.ChatEnded, event.CSATOffered, event.CSATSubmitted, event.FeedbackGiven,
 }
 
-// suspectsMapping reports whether the pending rejections may be the mapping's fault. That is unlikely if the input has only follow-ups,
-// unless the mapping has ignored messages, which may be the user's.
-func (c *checker) suspectsMapping() bool {
-	if c.trial == nil || len(c.trial.unknown.pending) == 0 {
-		return false
-	}
+// maxLoneFollowUps is how many follow-ups an input may have without any chat. More suggest that the bot's messages are missing.
+const maxLoneFollowUps = 10
+
+// hasPending reports whether events were skipped, and no event of the input has named a chat.
+func (c *checker) hasPending() bool {
+	return c.trial != nil && len(c.trial.unknown.pending) > 0
+}
+
+// hasOnlyFollowUps reports whether the input consists of follow-ups. A message that the mapping has ignored may be a user's.
+func (c *checker) hasOnlyFollowUps() bool {
 	for _, subject := range c.trial.subjects {
 		if subject.Ignored > 0 {
-			return true
+			return false
 		}
 	}
-	return slices.ContainsFunc(c.trial.unknown.pending, func(p pendingRejection) bool { return !slices.Contains(followUps, p.kind) })
+	return !slices.ContainsFunc(c.trial.unknown.pending, func(p pendingRejection) bool { return !slices.Contains(followUps, p.kind) })
 }
 
 // findOlderChats cancels the pending rejections of the chats that earlier messages in the stream have named.
@@ -49,16 +53,21 @@ func (c *checker) findOlderChats(ctx context.Context, nc *nats.Conn, source jets
 		}
 	})
 	u := &c.trial.unknown
+	u.hasOlderChat = len(named) > 0
 	u.pending = slices.DeleteFunc(u.pending, func(p pendingRejection) bool { return named[p.chat] })
 	return err
 }
 
 // rejectPending rejects the skipped events at the end of the input, unless older chats explain them.
 func (c *checker) rejectPending() {
-	if !c.suspectsMapping() {
+	if !c.hasPending() {
 		return
 	}
 	u := &c.trial.unknown
+	mayHaveChats := u.hasOlderChat || len(u.pending) <= maxLoneFollowUps
+	if mayHaveChats && c.hasOnlyFollowUps() {
+		return
+	}
 	for _, p := range u.pending {
 		u.skipped[p.kind]--
 		if u.skipped[p.kind] == 0 {

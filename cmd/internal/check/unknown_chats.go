@@ -21,6 +21,8 @@ type unknownChats struct {
 	hasChat bool               // a user's event was complete, so the mapping does name the bot, the channel and the user
 	pending []pendingRejection // rejections that count only if hasChat stays false
 
+	hasOlderChat bool // like hasChat, for the messages before --last
+
 	skipped, inherited map[event.Kind]int
 	strays             map[event.Kind]int // skipped events that brought a new chat ID after hasChat was set
 	contradicting      map[event.Kind]int // skipped events whose chat ID is known under another bot or channel
