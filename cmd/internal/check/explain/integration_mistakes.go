@@ -27,6 +27,7 @@ type channelStats struct {
 	botMessages, fallbacks      int
 	requests, accepted          int // handover requests and acceptances
 	answered, ratings           int // requests that a human agent accepted, and rated messages and chats
+	replacedCSAT                int // CSAT ratings for a chat that already had one
 	// messages counts the messages from users, bots and human agents. reusedIDs counts the messages
 	// that repeat an earlier message ID although a different sender wrote last.
 	messages, reusedIDs int
@@ -121,6 +122,9 @@ func (s *channelStats) addEvent(f *session.Fact) {
 	case event.HandoverAccepted:
 		s.accepted++
 	case event.CSATSubmitted:
+		if !f.FirstCSAT {
+			s.replacedCSAT++
+		}
 		if f.Scale == event.DefaultScale {
 			s.csatRatings++
 			s.maxScore = max(s.maxScore, f.Score)
@@ -343,8 +347,12 @@ func (s *channelStats) describeCounts() string {
 			text += fmt.Sprintf(", %d %s", n, session.Outcome(o))
 		}
 	}
+	ratings := cli.Plural(s.ratings, "rating")
+	if s.replacedCSAT > 0 {
+		ratings += fmt.Sprintf(" (and %d that replaced an earlier CSAT rating with the same chat ID)", s.replacedCSAT)
+	}
 	text += fmt.Sprintf("; %s, %s, %s (%d accepted), %s; idle timeout %s", cli.Plural(s.users, "user"), cli.Plural(s.fallbacks, "fallback"),
-		cli.Plural(s.requests, "handover request"), s.answered, cli.Plural(s.ratings, "rating"), model.Duration(s.idleTimeout))
+		cli.Plural(s.requests, "handover request"), s.answered, ratings, model.Duration(s.idleTimeout))
 	mayBeMessenger := s.idleTimeout < time.Hour && s.channel != "web"
 	if s.resumed > 0 && mayBeMessenger {
 		text += fmt.Sprintf(", after which %s continued and counted again (for a longer timeout, use a messenger's name such as whatsapp "+
