@@ -2,11 +2,13 @@ package analysis
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
@@ -59,12 +61,16 @@ func TestVerdictDoesNotApproveACanaryOfADeadBot(t *testing.T) {
 			}
 		}
 		url := commandtest.ServeEvents(t, events.String()).URL()
-		output := commandtest.RunLine(t, commands["verdict"], "verdict --old=/v1 --new=/v2 --too-few=pass --nats.url="+url)
+		command := "verdict --old=/v1 --new=/v2 --too-few=pass --nats.url=" + url
+		output := commandtest.RunLine(t, commands["verdict"], command)
 		if replaced {
 			assert.NotContains(t, output, "exit code", name)
-		} else {
-			assert.Regexp(t, `(?s)No chat has started since.*exit code`, output, name)
+			continue
 		}
+		doubt := regexp.MustCompile(`(?s)No chat has started since (\S+),.*--to.*exit code`).FindStringSubmatch(output)
+		require.NotNil(t, doubt, output)
+		output = commandtest.RunLine(t, commands["verdict"], command+" --to="+doubt[1])
+		assert.NotContains(t, output, "exit code", "the advice must work for a bot that was closed on a holiday")
 	}
 }
 

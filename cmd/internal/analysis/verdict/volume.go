@@ -90,7 +90,7 @@ func (c *comparer) compareVolume(alpha float64) {
 // doubtSilence raises a doubt if the time since the last chat usually has many chats.
 func (c *comparer) doubtSilence(lastChat time.Time, usual float64) {
 	if usual > maxSilentChats {
-		c.passingDoubt(volumeName, "No chat has started since %s, although these hours usually have %.0f chats.",
-			lastChat.UTC().Format(time.RFC3339), usual)
+		c.passingDoubt(volumeName, "No chat has started since %s, although these hours usually have %.0f chats. "+
+			"If the bot was closed, set --to to that time.", lastChat.UTC().Format(time.RFC3339), usual)
 	}
 }
