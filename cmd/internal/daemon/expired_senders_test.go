@@ -13,12 +13,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/reportcmd"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
 // The help desk of the bot "stopped" accepts only the first request, and the bot "partial" never reports its help desk.
+// The bot "calm" hands over only its first chat.
 func TestStoppedHelpDeskIsKnownAfterItsAcceptancesExpire(t *testing.T) {
 	start := time.Now().UTC().Truncate(time.Hour).Add(-48 * time.Hour)
 	var events strings.Builder
@@ -28,16 +30,19 @@ func TestStoppedHelpDeskIsKnownAfterItsAcceptancesExpire(t *testing.T) {
 		}
 	}
 	chat(start, "stopped", "message.user handover.requested handover.accepted chat.ended")
+	chat(start, "calm", "message.user handover.requested chat.ended")
 	for i := 1; i < 280; i++ {
+		at := start.Add(time.Duration(i) * 10 * time.Minute)
+		chat(at, "calm", "message.user message.bot chat.ended")
 		for _, bot := range []string{"stopped", "partial"} {
-			chat(start.Add(time.Duration(i)*10*time.Minute), bot, "message.user message.bot handover.requested chat.ended")
+			chat(at, bot, "message.user message.bot handover.requested chat.ended")
 		}
 	}
 	url := commandtest.ServeEvents(t, events.String()).URL()
 	server, storage := "--nats.url="+url, "--storage.path="+t.TempDir()
 	address, stop := parseDaemon(t, server, storage).start(t)
 	_, js := connect(t, url)
-	require.NoError(t, js.PurgeStream(cli.DefaultStream, &nats.StreamPurgeRequest{Sequence: 5}))
+	require.NoError(t, js.PurgeStream(cli.DefaultStream, &nats.StreamPurgeRequest{Sequence: 8}))
 
 	// The history is not precise enough for this period.
 	from := "from=" + start.Add(30*time.Hour+7*time.Minute).Format(time.RFC3339)
@@ -59,6 +64,8 @@ func TestStoppedHelpDeskIsKnownAfterItsAcceptancesExpire(t *testing.T) {
 		assert.Contains(t, run(why.Command, command, "--bot=stopped", storage), "100% of")
 		assert.Contains(t, run(why.Command, command, "--bot=partial", storage), "This KPI is unknown")
 	}
+	const judge = "verdict --too-few=pass --format=json"
+	assert.Contains(t, run(verdict.Command, judge, storage), `"Handover rate of chats","old":0.66`, "two of the three bots hand over")
 	assert.Regexp(t, `"handover_unanswered": ?true`, run(chats.Command, "chats --format=json --bot=stopped", storage))
 	assert.Contains(t, run(why.Command, "why BotHandoverUnanswered"), report.ExpiredSignalAdvice)
 	assert.Contains(t, run(reportcmd.Command, "report"), report.ExpiredSignalAdvice)

@@ -6,10 +6,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -178,6 +180,22 @@ func TestStartWithoutTheMappingLosesNothing(t *testing.T) {
 	require.Contains(t, get(t, address), "The mapping is no longer configured.")
 	stop()
 	require.Equal(t, [3]float64{2, 2, 2}, tm.count(""))
+}
+
+func TestStatusPageWarnsIfSomeBotsStillNeedTheMapping(t *testing.T) {
+	const warning = "Messages have been rejected since the mapping was removed."
+	tm := startTeam(t).withStream()
+	tm.publish()
+	tm.count("")
+	_, err := tm.js.Publish("a.turn", []byte(commandtest.EventLine(time.Now(), "/a a web 2", "message.user", "")))
+	require.NoError(t, err)
+
+	d := tm.daemon("--nats.subjects=>")
+	address, stop := d.start(t)
+	defer stop()
+	require.NotContains(t, get(t, address), warning)
+	tm.publish()
+	proctest.Until(t, "the status page warns", func() bool { return strings.Contains(get(t, address), warning) }, d.logged.String)
 }
 
 func TestOwnersEarlierDeletionsAreNoLoss(t *testing.T) {
