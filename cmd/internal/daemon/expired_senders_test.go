@@ -68,5 +68,8 @@ func TestStoppedHelpDeskIsKnownAfterItsAcceptancesExpire(t *testing.T) {
 	assert.Contains(t, run(verdict.Command, judge, storage), `"Handover rate of chats","old":0.66`, "two of the three bots hand over")
 	assert.Regexp(t, `"handover_unanswered": ?true`, run(chats.Command, "chats --format=json --bot=stopped", storage))
 	assert.Contains(t, run(why.Command, "why BotHandoverUnanswered"), report.ExpiredSignalAdvice)
+	assert.Contains(t, run(chats.Command, "chats"), report.ExpiredSignalAdvice)
+	assert.NotContains(t, run(chats.Command, "chats", storage), report.ExpiredSignalAdvice)
+	assert.NotContains(t, run(chats.Command, "chats --bot=calm"), report.ExpiredSignalAdvice)
 	assert.Contains(t, run(reportcmd.Command, "report"), report.ExpiredSignalAdvice)
 }

@@ -66,7 +66,8 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		}
 		in.CloseLastChats(set)
 		in.WarnAboutLegacySettings(set)
-		rows.Senders.Add(in.KnownSenders())
+		known := in.KnownSenders()
+		rows.Senders.Add(known)
 		rows.Finish()
 		if err := rows.CheckFilterMatched(set); err != nil {
 			return 1, err
@@ -90,6 +91,11 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		if err == nil && written.NotStarted > 0 {
 			fmt.Fprintf(std.Err, "Rows without an initiator, which the KPIs do not count as chats because the user never took part: %d of %d\n",
 				written.NotStarted, written.Rows)
+		}
+		sendersExpired := read.Expired && known == nil
+		if err == nil && sendersExpired && written.UnknownWaits > 0 {
+			fmt.Fprintln(std.Err, "The column handover_unanswered is empty for the requests of bots without events from human agents.",
+				report.ExpiredSignalAdvice)
 		}
 		if rest := rows.DescribeUnassigned(); err == nil && rest != "" {
 			fmt.Fprintln(std.Err, "Not included in any row, because the events belong to no chat:", rest)

@@ -89,6 +89,11 @@ func header(numeric []numericColumn) []string {
 	return append(names, "segment") // last, because scripts may refer to the other columns by position
 }
 
+// hasUnknownWait reports whether a chat's handover seems missed, but its bot never reports human agents.
+func (r *Rows) hasUnknownWait(c *Record) bool {
+	return c.End.Unanswered && r.Lacks(c.Values[0], &missedHandovers) != nil
+}
+
 // cells returns the values of all columns for a chat.
 func (r *Rows) cells(c *Record, numeric []numericColumn, zone *time.Location) []any {
 	var length, via, unanswered any = "", "", unknownFlag{}
@@ -98,7 +103,7 @@ func (r *Rows) cells(c *Record, numeric []numericColumn, zone *time.Location) []
 		length = decimal(time.Duration(end.Duration).Seconds())
 		unanswered = end.Unanswered
 	}
-	if end.Unanswered && r.Lacks(c.Values[0], &missedHandovers) != nil {
+	if r.hasUnknownWait(c) {
 		unanswered = unknownFlag{}
 	}
 	if c.Cause != 0 {

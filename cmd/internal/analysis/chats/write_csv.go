@@ -39,6 +39,8 @@ func (t Table) selects(c *Record) bool {
 type Written struct {
 	Rows       int
 	NotStarted int // rows of conversations in which the user has done nothing; the KPIs do not count them as chats
+
+	UnknownWaits int // see Rows.hasUnknownWait
 }
 
 // eachSelected calls write with the cells of each chat that the table selects, and counts these chats.
@@ -51,6 +53,9 @@ func (r *Rows) eachSelected(table Table, write func(cells []any) error) (written
 		written.Rows++
 		if c.Initiator == 0 {
 			written.NotStarted++
+		}
+		if r.hasUnknownWait(c) {
+			written.UnknownWaits++
 		}
 		if err := write(r.cells(c, numeric, table.Zone)); err != nil {
 			return written, err
