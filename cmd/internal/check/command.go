@@ -269,7 +269,7 @@ func (c *checker) checkStream(ctx context.Context, connection jetstream.Config, 
 		}
 	}
 	err = jetstream.ReadLast(ctx, nc, source, last, follow, handle)
-	if err == nil && ctx.Err() == nil && c.hasPending() {
+	if err == nil && c.hasPending() {
 		return c.findOlderChats(ctx, nc, source)
 	}
 	if err == nil && isEmpty {

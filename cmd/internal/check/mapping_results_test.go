@@ -1,6 +1,7 @@
 package check
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,6 +12,9 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
@@ -134,4 +138,20 @@ func TestLastMessagesMayAllBelongToOlderChats(t *testing.T) {
 		flags := source + " --last=6 --mapping.file=" + testutil.TempFile(t, "m.jq", program)
 		require.Contains(t, transcript(t, "", flags, ""), want, program)
 	}
+}
+
+func TestOlderChatsAreFoundAfterAnInterrupt(t *testing.T) {
+	_, url, _ := strings.Cut(serveTeamStream(t, inheritingChats()), "--nats.url=")
+	nc, err := nats.Connect(url)
+	require.NoError(t, err)
+	defer nc.Close()
+	program, err := mapping.Parse(".e")
+	require.NoError(t, err)
+	cfg := config.Defaults().Events
+	c := &checker{probe: mapping.NewDecoder(program, cfg), trial: newMappingTrial(program, cfg)}
+
+	ctx, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	require.NoError(t, c.findOlderChats(ctx, nc, jetstream.Options{Stream: "TEAM", Foreign: true}))
+	require.True(t, c.trial.unknown.hasOlderChat)
 }

@@ -41,6 +41,9 @@ func (c *checker) hasOnlyFollowUps() bool {
 
 // findOlderChats cancels the pending rejections of the chats that earlier messages in the stream have named.
 func (c *checker) findOlderChats(ctx context.Context, nc *nats.Conn, source jetstream.Options) error {
+	if ctx.Err() != nil { // Ctrl-C only ends --follow.
+		ctx = context.WithoutCancel(ctx)
+	}
 	named := map[uint64]bool{}
 	err := jetstream.ReadLast(ctx, nc, source, uint64(c.trial.messages)+olderMessages, 0, func(m stream.Message) {
 		c.probe.Reset()
