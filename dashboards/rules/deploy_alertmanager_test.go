@@ -43,7 +43,7 @@ func (m matchers) match(labelSet map[string]string) bool {
 	return !slices.ContainsFunc(m, func(m *labels.Matcher) bool { return !m.Matches(labelSet[m.Name]) })
 }
 
-// deliveries returns the routes that handle an alert, with the receiver and the timers that they inherit.
+// deliveries returns the routes that handle an alert, with the settings that they inherit.
 func (r route) deliveries(labelSet map[string]string) (list []route) {
 	for _, child := range r.Routes {
 		if !child.Matchers.match(labelSet) {
@@ -52,6 +52,10 @@ func (r route) deliveries(labelSet map[string]string) (list []route) {
 		child.Receiver = cmp.Or(child.Receiver, r.Receiver)
 		child.Wait = cmp.Or(child.Wait, r.Wait)
 		child.Interval = cmp.Or(child.Interval, r.Interval)
+		child.Repeat = cmp.Or(child.Repeat, r.Repeat)
+		if child.GroupBy == nil {
+			child.GroupBy = r.GroupBy
+		}
 		list = append(list, child.deliveries(labelSet)...)
 		if !child.Continue {
 			break
@@ -174,6 +178,30 @@ func TestAlertmanagerRoutesAlerts(t *testing.T) {
 	}
 }
 
+var answerQualityAlerts = []string{"BotCSATDropped", "BotNegativeFeedbackHigh", "BotEvaluationScoreDropped"}
+
+func TestAlertmanagerGroupsRelatedWarningsAndRepeatsThemDaily(t *testing.T) {
+	root := shippedAlertmanagerConfig(t).Route
+	deskAndSurveyAlerts := []string{"BotEventsMissing", "BotHandoverWaitLong", "BotHandoverUnanswered", "BotCSATResponseCollapsed"}
+	for _, cfg := range routingConfigs() {
+		for _, a := range AlertRules(cfg) {
+			for _, r := range root.deliveries(firingLabels(a)) {
+				groupBy, repeat := root.GroupBy, "1d"
+				switch {
+				case a.Severity == critical:
+					repeat = "12h"
+				case slices.Contains(answerQualityAlerts, a.Name):
+					groupBy = []string{"cluster", "namespace", "job", "bot"}
+				case slices.Contains(deskAndSurveyAlerts, a.Name) && r.Receiver == "assistant":
+					groupBy = []string{"module", "cluster", "namespace", "job", "bot"}
+				}
+				require.Equal(t, groupBy, r.GroupBy, "group_by of %s to %s", a.uid(), r.Receiver)
+				require.Equal(t, repeat, r.Repeat.String(), "repeat_interval of %s to %s", a.uid(), r.Receiver)
+			}
+		}
+	}
+}
+
 func TestAlertmanagerDelaysOnlyWarningsOnKPIs(t *testing.T) {
 	root := shippedAlertmanagerConfig(t).Route
 	for _, cfg := range routingConfigs() {
@@ -186,6 +214,8 @@ func TestAlertmanagerDelaysOnlyWarningsOnKPIs(t *testing.T) {
 					want = "30s 5m"
 				case a.Name == "BotSegmentUnhealthy":
 					want = "5m 1h"
+				case slices.Contains(answerQualityAlerts, a.Name):
+					want = "3m 2h"
 				case r.Receiver == "operations":
 					want = "30s 30m"
 				}
@@ -218,7 +248,6 @@ func shouldInhibit(source, target map[string]string) bool {
 	isIdleDesk := func(alert map[string]string) bool {
 		return alert["alertname"] == "BotHandoverWaitLong" && alert["window"] == "now"
 	}
-	slowerAlerts := []string{"BotHandoverUnanswered", "BotCSATResponseCollapsed"}
 	switch name := source["alertname"]; {
 	case target["severity"] == critical && source["severity"] != critical:
 		return false
@@ -230,8 +259,7 @@ func shouldInhibit(source, target map[string]string) bool {
 		return target["severity"] != critical && target["baseline"] != learned && !isIdleDesk(target)
 	case slices.Contains(causes[target["alertname"]], name):
 		return target["severity"] != critical
-	case isIdleDesk(source) && target["alertname"] == "BotEventsMissing",
-		name == "BotEventsMissing" && slices.Contains(slowerAlerts, target["alertname"]):
+	case isIdleDesk(source) && target["alertname"] == "BotEventsMissing":
 		return source["module"] == target["module"] && source["severity"] != info
 	case source["state"] != "", name != target["alertname"]:
 		return false

@@ -24,17 +24,32 @@ route:
         # The alerts for a bot's channels fire and resolve one after another. Collect the warnings in few notifications.
         - matchers: ['severity!="critical"', 'channel!=""']
           group_interval: 30m
+          repeat_interval: 24h
+        - matchers: ['severity!="critical"']
+          repeat_interval: 24h
     - receiver: assistant
-      matchers: ['severity!="critical"', 'alertname="BotSegmentUnhealthy"']
-      # A problem that affects many segments takes even longer to show in all of them.
-      group_wait: 5m
-      group_interval: 1h
-    - receiver: assistant
-      matchers: ['severity!="critical"', 'channel!=""']
-      # An effect, such as fallbacks, can fire shortly before the cause that suppresses it, such as LLM errors.
-      group_wait: 3m
-      group_interval: 30m
-    - receiver: assistant   # all other alerts, including critical alerts that also went to the pager
+      matchers: ['severity!="critical"']
+      repeat_interval: 24h
+      routes:
+        - matchers: ['alertname="BotSegmentUnhealthy"']
+          # A problem that affects many segments takes even longer to show in all of them.
+          group_wait: 5m
+          group_interval: 1h
+        - matchers: ['channel!=""']
+          # An effect, such as fallbacks, can fire shortly before the cause that suppresses it, such as LLM errors.
+          group_wait: 3m
+          group_interval: 30m
+          routes:
+            # Bad answers show in all three alerts, hours apart. A worsening does not wait for their next update.
+            - matchers: ['alertname=~"BotCSATDropped|BotNegativeFeedbackHigh|BotEvaluationScoreDropped"']
+              group_by: [cluster, namespace, job, bot]
+              routes:
+                - matchers: ['worsened=""']
+                  group_interval: 2h
+            # The alerts on the help desk form one group, and the alerts on a broken survey form another.
+            - matchers: ['alertname=~"BotEventsMissing|BotHandoverWaitLong|BotHandoverUnanswered|BotCSATResponseCollapsed"']
+              group_by: [module, cluster, namespace, job, bot]
+    - receiver: assistant   # the bot team's critical alerts, which also went to the pager
 
 # One notification can cover several alerts, for example if a bot has the same problem on several channels. The notification
 # starts with the summary of the first alert. It also includes that alert's description and the summaries of the other alerts.
@@ -112,15 +127,12 @@ inhibit_rules:
   - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"', 'severity="critical"']
     target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"', 'severity="critical"']
     equal: [cluster, namespace, job, bot, channel]
-  # Missing events notify once. An outage of the bot explains them, and they explain the slower alerts on the same events.
+  # Missing events notify once. An outage of the bot or of the help desk explains them.
   - source_matchers: ['alertname=~"BotSilent|BotTrafficStopped"', 'severity!="info"']
     target_matchers: ['alertname="BotEventsMissing"', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotHandoverWaitLong"', 'window="now"', 'severity!="info"']
     target_matchers: ['alertname="BotEventsMissing"', 'severity!="critical"']
-    equal: [cluster, namespace, job, bot, channel, module]
-  - source_matchers: ['alertname="BotEventsMissing"', 'severity!="info"']
-    target_matchers: ['alertname=~"BotHandoverUnanswered|BotCSATResponseCollapsed"', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel, module]
   - source_matchers: ['alertname="BotEventsAllRejected"', 'severity!="info"']
     target_matchers: ['alertname="BotEventsRejectedHigh"', 'severity!="critical"']

@@ -44,14 +44,27 @@ route:
       routes:
         - matchers: ['severity!="critical"', 'channel!=""']
           group_interval: 30m
+          repeat_interval: 24h
+        - matchers: ['severity!="critical"']
+          repeat_interval: 24h
     - receiver: assistant
-      matchers: ['severity!="critical"', 'alertname="BotSegmentUnhealthy"']
-      group_wait: 5m
-      group_interval: 1h
-    - receiver: assistant
-      matchers: ['severity!="critical"', 'channel!=""']
-      group_wait: 3m
-      group_interval: 30m
+      matchers: ['severity!="critical"']
+      repeat_interval: 24h
+      routes:
+        - matchers: ['alertname="BotSegmentUnhealthy"']
+          group_wait: 5m
+          group_interval: 1h
+        - matchers: ['channel!=""']
+          group_wait: 3m
+          group_interval: 30m
+          routes:
+            - matchers: ['alertname=~"BotCSATDropped|BotNegativeFeedbackHigh|BotEvaluationScoreDropped"']
+              group_by: [cluster, namespace, job, bot]
+              routes:
+                - matchers: ['worsened=""']
+                  group_interval: 2h
+            - matchers: ['alertname=~"BotEventsMissing|BotHandoverWaitLong|BotHandoverUnanswered|BotCSATResponseCollapsed"']
+              group_by: [module, cluster, namespace, job, bot]
     - receiver: assistant
 
 inhibit_rules:
@@ -85,9 +98,6 @@ inhibit_rules:
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotHandoverWaitLong"', 'window="now"', 'severity!="info"']
     target_matchers: ['alertname="BotEventsMissing"', 'severity!="critical"']
-    equal: [cluster, namespace, job, bot, channel, module]
-  - source_matchers: ['alertname="BotEventsMissing"', 'severity!="info"']
-    target_matchers: ['alertname=~"BotHandoverUnanswered|BotCSATResponseCollapsed"', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel, module]
   - source_matchers: ['alertname="BotEventsAllRejected"', 'severity!="info"']
     target_matchers: ['alertname="BotEventsRejectedHigh"', 'severity!="critical"']

@@ -31,6 +31,8 @@ type notification struct {
 	minute int
 	reason reason
 	alert  promtest.Alert // an alert to which the reason applies
+	added  alertList      // the firing alerts that were not in the group's previous notification
+	ended  alertList      // the resolved alerts in the notification
 	firing alertList      // all firing alerts in the notification
 }
 
@@ -138,12 +140,16 @@ func (l alertList) contains(alert promtest.Alert) bool {
 	return slices.ContainsFunc(l, func(a promtest.Alert) bool { return labels.Equal(a.Labels, alert.Labels) })
 }
 
+func (l alertList) without(drop func(promtest.Alert) bool) alertList {
+	return slices.DeleteFunc(slices.Clone(l), drop)
+}
+
 type alertGroup struct {
-	key                 string
-	route               route
-	alerts              alertList
-	notified            alertList // the firing alerts in the last notification
-	nextFlush, lastSent int
+	key       string
+	route     route
+	alerts    alertList
+	last      notification
+	nextFlush int
 }
 
 // alertmanager emulates routing, grouping and inhibition.
@@ -168,7 +174,7 @@ func (am *alertmanager) receive(alert promtest.Alert, minute int) {
 	if len(g.alerts) == 0 {
 		g.nextFlush = minute + wholeMinutes(r.GroupWait)
 	}
-	g.alerts = append(g.alerts, alert)
+	g.alerts = append(g.alerts.without(alertList{alert}.contains), alert)
 	am.firing = append(am.firing, alert)
 }
 
@@ -185,29 +191,31 @@ func (am *alertmanager) isInhibited(alert promtest.Alert) bool {
 	return false
 }
 
-// flush sends a notification if the group has changed or a reminder is due.
+// flush sends a notification if the group has changed or a reminder is due. It decides like Alertmanager's DedupStage.
 func (am *alertmanager) flush(g *alertGroup, minute int) {
 	g.nextFlush = minute + wholeMinutes(g.route.GroupInterval)
-	g.alerts = slices.DeleteFunc(g.alerts, am.hasEnded)
-	g.notified = slices.DeleteFunc(g.notified, func(a promtest.Alert) bool { return am.hasEnded(a) && am.isInhibited(a) })
-	active := slices.DeleteFunc(slices.Clone(g.alerts), am.isInhibited)
-	added := slices.DeleteFunc(slices.Clone(active), g.notified.contains)
-	ended := slices.DeleteFunc(slices.Clone(g.notified), am.firing.contains)
+	repeatInterval := wholeMinutes(g.route.RepeatInterval)
+	if minute-g.last.minute > 2*repeatInterval {
+		g.last = notification{} // the entry in the notification log has expired
+	}
+	visible := g.alerts.without(am.isInhibited)
+	g.alerts = g.alerts.without(am.hasEnded)
 
-	var n notification
+	n := notification{minute: minute, firing: visible.without(am.hasEnded), ended: visible.without(am.firing.contains)}
+	n.added = n.firing.without(g.last.firing.contains)
+	newlyEnded := n.ended.without(g.last.ended.contains)
 	switch {
-	case len(added) > 0:
-		n = notification{minute, fired, added[0], active}
-	case len(ended) > 0 && len(active) > 0:
-		n = notification{minute, partlyResolved, ended[0], active}
-	case len(ended) > 0:
-		n = notification{minute, resolved, ended[0], active}
-	case len(active) > 0 && minute-g.lastSent >= wholeMinutes(g.route.RepeatInterval):
-		n = notification{minute, repeated, active[0], active}
+	case len(n.added) > 0:
+		n.reason, n.alert = fired, n.added[0]
+	case len(n.firing) == 0 && len(n.ended) > 0 && len(g.last.firing) > 0:
+		n.reason, n.alert = resolved, n.ended[0]
+	case len(n.firing) > 0 && len(newlyEnded) > 0:
+		n.reason, n.alert = partlyResolved, newlyEnded[0]
+	case len(n.firing) > 0 && minute-g.last.minute > repeatInterval:
+		n.reason, n.alert = repeated, n.firing[0]
 	default:
 		return
 	}
 	am.sent = append(am.sent, n)
-	g.notified = active
-	g.lastSent = minute
+	g.last = n
 }
