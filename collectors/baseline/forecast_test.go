@@ -166,3 +166,24 @@ func TestTotalsNeverDecreaseAndDoNotDependOnRestarts(t *testing.T) {
 		}
 	})
 }
+
+func TestEventsAreExpectedAWeekAfterASingleGap(t *testing.T) {
+	// Each letter says whether the help desk was open or closed on today's weekday, from the first week on.
+	for weeks, want := range map[string]bool{
+		"oc": true, "ooc": true, "oooc": true, "cooc": true, "ococ": true,
+		"c": false, "cc": false, "oocc": false, "ccoc": false, "coco": false,
+	} {
+		const weekday = 5
+		p := &Profile{spec: &Spec{Scale: Rate, Presence: true, Staffed: true}}
+		for hour := range len(weeks)*hoursPerWeek + weekday*hoursPerDay {
+			accepted := uint32(18)
+			if hour/hoursPerDay%daysPerWeek == weekday && weeks[hour/hoursPerWeek] == 'c' {
+				accepted = 0
+			}
+			p.Learn(atHour(hour), 20, accepted)
+		}
+		p.Learn(atHour(int(p.hour)+12), 1, 0)
+		u, _ := p.usual()
+		assert.Equal(t, want, u.floor > 0.5, "the floor after %s is %v", weeks, u.floor)
+	}
+}

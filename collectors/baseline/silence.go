@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"slices"
 	"time"
 )
 
@@ -87,12 +88,23 @@ func (p *Profile) usualCount(silent partOfHour, silentSince int64) (usual, inter
 	// Yesterday may have been another kind of day, so it counts only if today began alike.
 	justBefore := p.countBefore(silent.hour)
 	usual = max(lastWeek, min(yesterday, justBefore))
+	if hasWeekBefore && isSingleGap(lastWeek, weekBefore) { // this must not page, because New Year's Day follows Christmas by a week
+		usual = max(usual, p.usualBeforeGap(silent))
+	}
 	interrupted = max(min(lastWeek, p.countIn(silent.hour-12, silent.hour)/busyHours), min(yesterday, justBefore/busyHours))
 	if hasWeekBefore { // a campaign yesterday or last week was an exception
 		lastRate := max(p.at(silentSince).count, p.at(silentSince-1).count)
 		interrupted = min(interrupted, max(2*weekBefore, float64(lastRate)))
 	}
 	return usual, interrupted
+}
+
+// usualBeforeGap returns the usual hourly count for a time that had a gap last week. The last days limit the result, because the
+// bot may have new opening hours or fewer users.
+func (p *Profile) usualBeforeGap(t partOfHour) float64 {
+	weeks := p.countsAround(make([]float64, Days/daysPerWeek), t, hoursPerWeek, hoursPerWeek, 0)
+	days := p.countsAround(make([]float64, daysPerWeek-1), t, hoursPerDay, hoursPerDay, 0)
+	return min(usualOfWeeks(weeks), slices.Max(days))
 }
 
 // leastAround returns the lowest hourly count around the same time some hours ago. The clocks may have changed since

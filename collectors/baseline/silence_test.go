@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -59,5 +60,35 @@ func TestSilenceTellsAnOutageFromAnEarlierClosingTime(t *testing.T) {
 		end := day + c.closes - c.endsEarlier
 		observe(day+opens-c.opensEarlier, end)
 		assert.InDelta(t, c.want, s.Silence(int64(end+8*time.Minute)).Initial, 0, name)
+	}
+}
+
+// The bot is open from 08:00 to 18:00 on working days, and day 0 is a Monday.
+func TestSilenceAWeekAfterASingleGapIsUnusualButNoInterruption(t *testing.T) {
+	for name, c := range map[string]struct {
+		today, stopsAt int
+		gaps           []int // the earlier days on which the traffic stopped at the same hour
+		want           float64
+	}{
+		"after an outage":      {14, 11, []int{7}, 100},
+		"after a holiday":      {31, 0, []int{24}, 100},
+		"a new weekly closure": {28, 11, []int{14, 21}, 0},
+		"new opening hours":    {28, 11, []int{21, 22, 23, 24, 25}, 0},
+		"the second weekend":   {12, 0, nil, 0},
+		"the third weekend":    {19, 0, nil, 0},
+	} {
+		s := new(Monitor).Add(&Spec{Scale: Rate}, "shop", "web")
+		for day := range c.today + 1 {
+			closes := 18
+			if day == c.today || slices.Contains(c.gaps, day) {
+				closes = c.stopsAt
+			}
+			for hour := 8; hour < closes && day%daysPerWeek < 5; hour++ {
+				s.Learn(atHour(day*hoursPerDay+hour+1)-1, 100, 0)
+			}
+		}
+		got := s.Silence(atHour(c.today*hoursPerDay + 14))
+		assert.InDelta(t, c.want, got.Usual, 0, name)
+		assert.Zero(t, got.Interrupted, name)
 	}
 }

@@ -72,7 +72,7 @@ func (s *Subject) usualVolume(minute int64) float64 {
 	lastWeek := weeks[0]
 	afterGrowth := min(lastWeek, lowMedian(days))
 	// The last days limit the result, because the earlier weeks may have had a campaign.
-	return min(max(lowMedian(weeks), afterGrowth), slices.Max(days))
+	return min(max(usualOfWeeks(weeks), afterGrowth), slices.Max(days))
 }
 
 // countsAround fills counts with the results of [Profile.leastAround] for earlier times since the hour from, latest first. It

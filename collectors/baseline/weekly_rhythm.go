@@ -72,8 +72,21 @@ func (spec *Spec) provenRate(weeks []*lesson, hour int) float64 {
 	if len(rates) == 0 {
 		return 0
 	}
-	return lowMedian(rates)
+	slices.Reverse(rates)
+	return usualOfWeeks(rates)
 }
+
+// usualOfWeeks returns the level that most weeks reached at the same time. It takes the latest week first, and reorders the levels.
+func usualOfWeeks(levels []float64) float64 {
+	if len(levels) > 1 && isSingleGap(levels[0], levels[1]) {
+		levels = levels[1:]
+	}
+	return lowMedian(levels)
+}
+
+// isSingleGap reports whether last week lacked most of the events of the week before. That suggests an outage or a holiday,
+// so it takes a second such week to show a weekly closure.
+func isSingleGap(lastWeek, weekBefore float64) bool { return lastWeek < weekBefore/2 }
 
 // hasRecurred tells a weekly pattern from an incident. It reports whether at least half of the day's excess in an hour
 // also occurred on an adjacent day, as at weekends, or on three out of four days of the same weekday.

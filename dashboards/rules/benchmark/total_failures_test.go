@@ -55,6 +55,7 @@ type circumstance struct {
 	chatsPerDay float64 // the default is 1,000; fewer chats double the time limits
 	changes     []change
 	milder      period // the time of the failure's milder problem
+	earlier     period // the time of an earlier failure of the same kind
 }
 
 var circumstances = []circumstance{
@@ -72,6 +73,8 @@ var circumstances = []circumstance{
 	{name: "Open LLM incident", changes: with(during(from(outage.from-5*day), llmErrorRate(0.25)))},
 	{name: "Recent incident", milder: lasting(outage.from-2*day, 36*hour)},
 	{name: "Same time last week", milder: lasting(outage.from-week, 8*hour)},
+	{name: "Failed last week", earlier: lasting(outage.from-week, 12*hour)},
+	{name: "Holiday last week", changes: with(during(days(8, 9), trafficTimes(0.1)), during(days(8, 9), acceptedShare(0)))},
 	{name: "Five chat IDs", changes: with(func(w *world) { w.workers = 5 })},
 	{name: "One chat ID", changes: with(func(w *world) { w.workers = 1 })},
 	{name: "Retries", changes: with(func(w *world) { w.toolShare, w.attempts = 0.05, 10 })},
@@ -142,7 +145,7 @@ func TestTotalFailuresAlertInEveryCircumstance(t *testing.T) {
 
 // check simulates a bot from its events to its notifications. The team must hear of the failure in time, and again on its second day.
 func (c circumstance) check(t *testing.T, m monitoring, f failure) cell {
-	changes := append(slices.Clone(c.changes), during(c.milder, f.milder), during(outage, f.fault))
+	changes := append(slices.Clone(c.changes), during(c.milder, f.milder), during(c.earlier, f.fault), during(outage, f.fault))
 	random := newRandom(2, uint64(crc32.ChecksumIEEE([]byte(c.name+f.name))))
 	watched := period{outage.from - 4*hour, outage.until}
 	scraped := period{outage.from - 9*day, outage.until}
