@@ -136,6 +136,35 @@ func TestNewToolThatFailsAlmostAlwaysIsNotLearned(t *testing.T) {
 	}
 }
 
+func TestToolOrSegmentThatAlwaysFailsBecomesUsual(t *testing.T) {
+	for _, pause := range []time.Duration{time.Hour, 16 * time.Hour, day, 56 * time.Hour} {
+		r := newBaselineRun(Defaults())
+		var lastAlert time.Duration
+		for age := time.Duration(0); age < 70*day; age += pause {
+			r.chat(5, 0, answeredChat...)
+			r.chat(1, pause, inSegment("vip"), callOf("pay", "not_found"), chatEnd)
+			if len(r.alerting()) > 0 {
+				lastAlert = age
+			}
+		}
+		require.InDelta(t, 23, lastAlert.Hours()/24, 4, "the last day with an alert, with a chat every %s", pause)
+	}
+}
+
+func TestOldToolWithoutUsualRateAlertsUntilItIsFixed(t *testing.T) {
+	for earlierError, calls := range map[string]int{"": 12, "timeout": 1} {
+		r := newBaselineRun(Defaults())
+		r.chat(calls, 3*day, callOf("pay", earlierError))
+		r.chat(25, day, answeredChat...)
+		for days := range 18 {
+			r.chat(48, 30*time.Minute, callOf("pay", "timeout"))
+			require.Equal(t, []string{"tool_errors pay up"}, r.alerting(), "day %d after %d earlier calls", days, calls)
+		}
+		r.chat(48, 30*time.Minute, callOf("pay", ""))
+		require.Empty(t, r.alerting())
+	}
+}
+
 func TestBadStartEndsWithAFixOrWithRelearn(t *testing.T) {
 	good, bad := []event.Event{callOf("pay", "")}, []event.Event{callOf("pay", "timeout")}
 	fixed, accepted := newBaselineRun(Defaults()), newBaselineRun(Defaults())

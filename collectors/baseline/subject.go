@@ -123,6 +123,7 @@ func (s *Subject) judge() (opened bool) {
 		return s.judgeVolume(observed)
 	}
 	s.closeIncidentsOfLaunch()
+	s.closeBadStart()
 	usual, known := s.usual()
 	if !known { // a run must not continue across observations that it has not seen
 		for i := range s.detectors {
