@@ -6,8 +6,8 @@ import "slices"
 // that, and its busy hours hide it, so the functions in this file pool the same hours of several weeks.
 
 // closedRate returns the rate that three out of four of the given days reached around an hour. It is 0 unless that rate
-// is far above the daily rhythm, by more than chance explains.
-func closedRate(weeks []*lesson, hour int, daily *rhythm, n noise) float64 {
+// is far above the daily rhythm, by more than chance explains. The argument weekly is the hour's rate in the weekly rhythm.
+func closedRate(weeks []*lesson, hour int, daily *rhythm, weekly float64, n noise) float64 {
 	const (
 		minWeeks    = 2
 		minRise     = 0.25 // share of the way from a slightly bad day to the worst value
@@ -18,8 +18,9 @@ func closedRate(weeks []*lesson, hour int, daily *rhythm, n noise) float64 {
 	}
 	first, last := quietStretch(weeks, hour)
 	rates := make([]float64, 0, Days)
-	var expected sample
+	var expected, wholeDays sample
 	for _, week := range weeks {
+		wholeDays.add(week.total)
 		var seen sample
 		for h := first; h <= last; h++ {
 			s := week.hours[h]
@@ -40,6 +41,11 @@ func closedRate(weeks []*lesson, hour int, daily *rhythm, n noise) float64 {
 	logRatio := expected.size / n.dispersion * divergence(clampRate(rate), ordinary)
 	if rate < ordinary+minRise*(1-ordinary) || logRatio < minLogRatio {
 		return 0
+	}
+	// If the whole day is bad, some of its hours are worse by chance.
+	level := clampRate(max(wholeDays.rate(), weekly))
+	if expected.size/n.dispersion*divergence(clampRate(rate), level) < minLogRatio {
+		return min(rate, level)
 	}
 	return rate
 }

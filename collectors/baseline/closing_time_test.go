@@ -28,6 +28,7 @@ var closures = map[string]closure{
 	"most chats fail":   {38, 48, 0.2, 0.8},
 	"across midnight":   {45, 55, 0.1, 1},
 	"three hours":       {36, 39, 0.2, 1},
+	"usual traffic":     {36, 39, 1, 1},
 	"a day and a third": {38, 70, 0.1, 0.9},
 }
 
@@ -56,4 +57,23 @@ func TestServiceThatDoesNotReopenHasAnIncident(t *testing.T) {
 	untilOnset := closure{0, 10, 0.1, 1}
 	s := simulateChannels(1, Spec{Staffed: true}, fix, nil, untilOnset.of(broken(1200, 0.12, 1, unfixed)))[0]
 	assert.InDelta(t, onset+minutesPerHour, s.opened, minutesPerHour)
+}
+
+func TestChanceOnABadWeekdayIsNoClosure(t *testing.T) {
+	for _, weeks := range []int{2, 3, 4} {
+		p := NewProfile(Rate)
+		saturday := weeks*hoursPerWeek + 5*hoursPerDay
+		for hour := range saturday + 1 {
+			failures := uint32(0)
+			if hour/hoursPerDay%daysPerWeek >= 5 {
+				failures = uint32(1 + hour%3) // 20%, 40% or 60%
+			} else if hour%5 == 0 {
+				failures = 1
+			}
+			p.Learn(atHour(hour), 5, failures)
+		}
+		for hour, u := range p.currentForecast().hours {
+			assert.InDelta(t, 0.4, u.value, 0.05, "hour %d after %d weeks", hour, weeks)
+		}
+	}
 }

@@ -80,7 +80,7 @@ func (p *Profile) newForecast(past []day) *forecast {
 	var closed rhythm
 	if canJump && !p.spec.Presence {
 		for hour := range closed {
-			closed[hour] = closedRate(sameWeekday, hour, &daily, noise)
+			closed[hour] = closedRate(sameWeekday, hour, &daily, rates[hour], noise)
 			rise := max(closed[hour]-rates[hour], 0)
 			rates[hour] += rise
 			doubts[hour] += unsure * rise
