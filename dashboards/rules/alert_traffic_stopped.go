@@ -81,9 +81,26 @@ func (t trafficAlert) addTrickle() {
 	a.Window = "now" // it suppresses the warnings about the pauses between these messages
 	a.Suffix = ""
 	a.Description = trafficDescription
-	a.Expr = t.unlessMuted(a.Expr, t.s.Window)
 	a.pending = new(max(t.s.For, 15*minute)) // the first minutes after a silence look the same
+
+	// A team that has relaxed the warning about a silence does not want a stricter warning about a trickle.
+	defaults, _ := t.sel.spec.defaults.(NoTraffic)
+	if t.s.SmallWindow > defaults.SmallWindow {
+		a.pending = new(max(t.s.For, t.s.SmallWindow))
+	}
+	if t.s.SmallAbove > defaults.SmallAbove {
+		a.Expr = a.Expr.And(t.highestUsual(incident).Where(">", t.s.SmallAbove))
+		a.Threshold += ", and usually gets more than " + formatNumber(t.s.SmallAbove) + " per hour"
+	}
+	a.Expr = t.unlessMuted(a.Expr, t.s.Window)
 	t.sel.addAlert(a)
+}
+
+// highestUsual returns the highest usual number of messages in an hour of the incident. It outlasts a quiet weekend.
+func (t trafficAlert) highestUsual(incident incidentAlert) promql.Expr {
+	expected := incident.series(t.sel.scope, collectors.IncidentExpected)
+	hourly := expected.Now().Sub(expected.Ago(hour.window()).Now().Where(">", 0))
+	return hourly.Sum(t.sel.perBot()...).Over("max_over_time", (3 * day).window(), (15 * minute).window())
 }
 
 const (

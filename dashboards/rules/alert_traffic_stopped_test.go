@@ -63,6 +63,24 @@ func TestTrafficStoppedNotifiesOncePerOutage(t *testing.T) {
 	}
 }
 
+func TestTrickleFollowsTheSettingsForSmallBots(t *testing.T) {
+	// The incident opens after an hour. The bot usually gets 60 messages an hour for six hours, and then 6.
+	const labels = `{kpi="user_messages",direction="down"} `
+	h := firingCase{interval: "5m", series: "bot_baseline_deviation" + labels + "0x11 2x250; " +
+		"bot_incident_expected" + labels + "0x11 300+5x71 660+0.5x178"}.history(t)
+	for settings, hours := range map[string]float64{"": 1.25, "small_above: 50": 2.25, "small_above: 200": 0, "small_window: 12h": 13} {
+		loaded := rulesNamed(t, "BotTrafficStopped", "alerts: {BotTrafficStopped: {"+settings+"}}")
+		alerts := h.evaluate(t, loaded, 0, 20*time.Hour, 5*time.Minute)
+		if hours == 0 {
+			assert.Empty(t, alerts, settings)
+			continue
+		}
+		require.Len(t, alerts, 1, settings)
+		assert.InDelta(t, hours, alerts[0].From.Sub(afterEpoch(0)).Hours(), 0.1, settings)
+		assert.NotContains(t, h.notifications(t, loaded, 0, 20*hour, 5*minute), "resolved", settings)
+	}
+}
+
 func TestTrafficStoppedNeedsAnExporterThatIsUpToDate(t *testing.T) {
 	const silent = `bot_silence_seconds 600x60; bot_silence_usual_hourly_messages{onset="busy"} 1000x60; ` + userMessages
 	for name, c := range map[string]struct{ series, want string }{
