@@ -73,7 +73,7 @@ var circumstances = []circumstance{
 	{name: "Open LLM incident", changes: with(during(from(outage.from-5*day), llmErrorRate(0.25)))},
 	{name: "Recent incident", milder: lasting(outage.from-2*day, 36*hour)},
 	{name: "Same time last week", milder: lasting(outage.from-week, 8*hour)},
-	{name: "Failed last week", earlier: lasting(outage.from-week, 12*hour)},
+	{name: "Failed last week", earlier: days(8, 9)},
 	{name: "Holiday last week", changes: with(during(days(8, 9), trafficTimes(0.1)), during(days(8, 9), acceptedShare(0)))},
 	{name: "Five chat IDs", changes: with(func(w *world) { w.workers = 5 })},
 	{name: "One chat ID", changes: with(func(w *world) { w.workers = 1 })},
