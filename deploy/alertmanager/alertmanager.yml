@@ -51,8 +51,14 @@ route:
               group_by: [module, cluster, namespace, job, bot]
     - receiver: assistant   # the bot team's critical alerts, which also went to the pager
 
-# One notification can cover several alerts, for example if a bot has the same problem on several channels. The notification
-# starts with the summary of the first alert. It also includes that alert's description and the summaries of the other alerts.
+# One notification can cover several alerts, so its subject or title says what has changed. Each integration has a copy of that
+# template, so that this file needs no other files. The templates use these variables:
+#
+#   $alert   The alert that started last. The title names other alerts too, because an inhibited alert notifies after its start.
+#   $ended   A resolved alert, unless another rule of the same alert has replaced it.
+#   $reason  The first word of .NotificationReason. It is read with printf, because versions before 0.32 lack that field.
+#   $now     The end of the period in the alert's "why" command. Without $reason, it shows whether the alert is old.
+#   $news    Whether an alert has joined the group. Without $reason, it must have started shortly before $ended resolved.
 receivers:
   - name: pager
     # pagerduty_configs:
@@ -64,26 +70,165 @@ receivers:
     #       - {text: Dashboard, href: '{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.dashboard_url }}'}
   - name: assistant
     # email_configs: &mail
-    #   - {to: you@example.org, from: alerts@example.org, smarthost: "localhost:25", require_tls: false, send_resolved: true,
-    #      headers: {Subject: '{{ if eq .Status "resolved" }}Resolved: {{ end }}{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.summary }}'},
-    #      html: '{{ range or .Alerts.Firing .Alerts }}<p>{{ if eq .Status "resolved" }}Resolved: {{ end }}{{ .Annotations.summary }}{{ with .Annotations.description }}<br>{{ . }}{{ end }}{{ with .Annotations.runbook_url }}<br><a href="{{ . }}">What to do</a>{{ end }}{{ with .Annotations.dashboard_url }} · <a href="{{ . }}">Dashboard</a>{{ end }}</p>{{ end }}'}
+    #   - to: you@example.org
+    #     from: alerts@example.org
+    #     smarthost: "localhost:25"
+    #     require_tls: false
+    #     send_resolved: true
+    #     headers:
+    #       Subject: |-
+    #         {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
+    #         {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
+    #         {{- $ended := false }}
+    #         {{- range $old := .Alerts.Resolved }}
+    #           {{- $replaced := false }}{{ $rule := stringSlice "baseline" "window" "severity" }}
+    #           {{- range $.Alerts.Firing }}{{ if eq (print (.Labels.Remove $rule)) (print ($old.Labels.Remove $rule)) }}{{ $replaced = true }}{{ end }}{{ end }}
+    #           {{- if not $replaced }}{{ $ended = or $ended . }}{{ end }}
+    #         {{- end }}
+    #         {{- $reason := printf "%#v" . | reReplaceAll `^.*NotificationReason:"([a-z]+) .*|.*` "$1" }}
+    #         {{- $now := $alert.Annotations.description | reReplaceAll `(?s)^.* --to=(\S+).*|.*` "$1" }}
+    #         {{- $news := eq $reason "first" "new" }}
+    #         {{- if and $ended .Alerts.Firing }}{{ if or (not $reason) (and $news $ended.Labels.worsened) }}
+    #           {{- $news = and ($alert.StartsAt.After $ended.StartsAt) (lt ($ended.EndsAt.Sub $alert.StartsAt).Hours 2.0) }}
+    #         {{- end }}{{ end }}
+    #         {{- $summary := $alert.Annotations.summary }}{{ $separator := " Also firing: " }}
+    #         {{- if and $ended (not $news) }}
+    #           {{- $alert = $ended }}{{ $summary = reReplaceAll "much worse now: " "" $ended.Annotations.summary }}{{ $separator = " Still firing: " }}
+    #           {{- if $ended.Labels.worsened }}No longer much worse: {{ else if .Alerts.Firing }}Partly resolved: {{ else }}Resolved: {{ end }}
+    #         {{- else if $ended }}{{ len .Alerts.Firing }} firing, {{ len .Alerts.Resolved }} resolved:{{ " " }}
+    #         {{- else if eq $reason "repeat" "some" }}Still firing:{{ " " }}
+    #         {{- else if and (not $reason) (gt $now (($alert.StartsAt.UTC.AddDate 0 0 1).Format "2006-01-02T15:04")) }}Firing for over a day:{{ " " }}
+    #         {{- else if gt (len .Alerts.Firing) 1 }}{{ len .Alerts.Firing }} firing: {{ end }}
+    #         {{- range $i, $other := .Alerts.Firing }}{{ if and (lt $i 4) (ne .Fingerprint $alert.Fingerprint) }}
+    #           {{- $summary = print $summary $separator .Labels.alertname (and .Labels.channel " on ") .Labels.channel }}{{ $separator = ", " }}
+    #         {{- end }}{{ end }}
+    #         {{- $summary }}{{ if gt (len .Alerts.Firing) 4 }}, ...{{ end }}
+    #     html: |-
+    #       {{- define "details" }}
+    #         {{- with .Annotations.description }}<br>{{ . }}{{ end }}
+    #         {{- with .Annotations.runbook_url }}<br><a href="{{ . }}">What to do</a>{{ end }}
+    #         {{- with .Annotations.dashboard_url }} | <a href="{{ . }}">Dashboard</a>{{ end }}
+    #       {{- end }}
+    #       {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
+    #       {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
+    #       {{- range $old := .Alerts.Resolved }}
+    #         {{- $replaced := false }}{{ $rule := stringSlice "baseline" "window" "severity" }}
+    #         {{- range $.Alerts.Firing }}{{ if eq (print (.Labels.Remove $rule)) (print ($old.Labels.Remove $rule)) }}{{ $replaced = true }}{{ end }}{{ end }}
+    #         {{- if not $replaced }}<p>{{ if .Labels.worsened }}No longer much worse{{ else }}Resolved{{ end }}: {{ reReplaceAll "much worse now: " "" .Annotations.summary }}{{ template "details" . }}</p>{{ end }}
+    #       {{- end }}
+    #       {{- if .Alerts.Firing }}<p>Firing: {{ $alert.Annotations.summary }}{{ template "details" $alert }}</p>{{ end }}
+    #       {{- range .Alerts.Firing }}{{ if ne .Fingerprint $alert.Fingerprint }}<p>Firing: {{ .Annotations.summary }}{{ template "details" . }}</p>{{ end }}{{ end }}
     # slack_configs: &slack
     #   - api_url_file: /etc/alertmanager/slack
     #     channel: "#assistant"
     #     send_resolved: true
     #     # The title and the text escape &, < and >. Otherwise, a segment named <!channel> would notify everyone in the channel.
-    #     title: &headline '{{ if eq .Status "resolved" }}Resolved: {{ end }}{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.summary | reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" | reReplaceAll ">" "&gt;" }}'
+    #     title: &headline |-
+    #       {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
+    #       {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
+    #       {{- $ended := false }}
+    #       {{- range $old := .Alerts.Resolved }}
+    #         {{- $replaced := false }}{{ $rule := stringSlice "baseline" "window" "severity" }}
+    #         {{- range $.Alerts.Firing }}{{ if eq (print (.Labels.Remove $rule)) (print ($old.Labels.Remove $rule)) }}{{ $replaced = true }}{{ end }}{{ end }}
+    #         {{- if not $replaced }}{{ $ended = or $ended . }}{{ end }}
+    #       {{- end }}
+    #       {{- $reason := printf "%#v" . | reReplaceAll `^.*NotificationReason:"([a-z]+) .*|.*` "$1" }}
+    #       {{- $now := $alert.Annotations.description | reReplaceAll `(?s)^.* --to=(\S+).*|.*` "$1" }}
+    #       {{- $news := eq $reason "first" "new" }}
+    #       {{- if and $ended .Alerts.Firing }}{{ if or (not $reason) (and $news $ended.Labels.worsened) }}
+    #         {{- $news = and ($alert.StartsAt.After $ended.StartsAt) (lt ($ended.EndsAt.Sub $alert.StartsAt).Hours 2.0) }}
+    #       {{- end }}{{ end }}
+    #       {{- $summary := $alert.Annotations.summary }}{{ $separator := " Also firing: " }}
+    #       {{- if and $ended (not $news) }}
+    #         {{- $alert = $ended }}{{ $summary = reReplaceAll "much worse now: " "" $ended.Annotations.summary }}{{ $separator = " Still firing: " }}
+    #         {{- if $ended.Labels.worsened }}No longer much worse: {{ else if .Alerts.Firing }}Partly resolved: {{ else }}Resolved: {{ end }}
+    #       {{- else if $ended }}{{ len .Alerts.Firing }} firing, {{ len .Alerts.Resolved }} resolved:{{ " " }}
+    #       {{- else if eq $reason "repeat" "some" }}Still firing:{{ " " }}
+    #       {{- else if and (not $reason) (gt $now (($alert.StartsAt.UTC.AddDate 0 0 1).Format "2006-01-02T15:04")) }}Firing for over a day:{{ " " }}
+    #       {{- else if gt (len .Alerts.Firing) 1 }}{{ len .Alerts.Firing }} firing: {{ end }}
+    #       {{- range $i, $other := .Alerts.Firing }}{{ if and (lt $i 4) (ne .Fingerprint $alert.Fingerprint) }}
+    #         {{- $summary = print $summary $separator .Labels.alertname (and .Labels.channel " on ") .Labels.channel }}{{ $separator = ", " }}
+    #       {{- end }}{{ end }}
+    #       {{- $summary | reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" | reReplaceAll ">" "&gt;" }}{{ if gt (len .Alerts.Firing) 4 }}, ...{{ end }}
     #     fallback: *headline   # shown in mobile push notifications
-    #     color: '{{ if eq .Status "resolved" }}good{{ else if eq .CommonLabels.severity "warning" }}warning{{ else }}danger{{ end }}'
-    #     title_link: '{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.dashboard_url }}'
-    #     text: '{{ range $i, $a := or .Alerts.Firing .Alerts }}{{ $text := .Annotations.description }}{{ if $i }}{{ $text = .Annotations.summary }}{{ end }}{{ $text | reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" | reReplaceAll ">" "&gt;" }}{{ with .Annotations.runbook_url }} <{{ . }}|What to do>{{ end }}{{ with .Annotations.dashboard_url }} · <{{ . }}|Dashboard>{{ end }}{{ "\n" }}{{ end }}'
+    #     color: |-
+    #       {{- if eq .Status "resolved" }}good
+    #       {{- else if ne .CommonLabels.severity "warning" }}danger
+    #       {{- else if and .Alerts.Resolved (not (match `NotificationReason:"(first|new) ` (printf "%#v" .))) }}#439FE0
+    #       {{- else }}warning{{ end }}
+    #     title_link: |-
+    #       {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
+    #       {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
+    #       {{- if not (and .Alerts.Firing .Alerts.Resolved) }}{{ $alert.Annotations.dashboard_url }}{{ end }}
+    #     text: |-
+    #       {{- define "escape" }}{{ . | reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" | reReplaceAll ">" "&gt;" }}{{ end }}
+    #       {{- define "links" }}{{ with .Annotations.runbook_url }} <{{ . }}|What to do>{{ end }}{{ with .Annotations.dashboard_url }} · <{{ . }}|Dashboard>{{ end }}{{ "\n" }}{{ end }}
+    #       {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
+    #       {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
+    #       {{- range $old := .Alerts.Resolved }}
+    #         {{- $replaced := false }}{{ $rule := stringSlice "baseline" "window" "severity" }}
+    #         {{- range $.Alerts.Firing }}{{ if eq (print (.Labels.Remove $rule)) (print ($old.Labels.Remove $rule)) }}{{ $replaced = true }}{{ end }}{{ end }}
+    #         {{- if not $replaced }}{{ if .Labels.worsened }}No longer much worse{{ else }}Resolved{{ end }}: {{ template "escape" (reReplaceAll "much worse now: " "" .Annotations.summary) }}
+    #           {{- if eq .Fingerprint $alert.Fingerprint }} {{ template "escape" .Annotations.description }}{{ end }}{{ template "links" . }}{{ end }}
+    #       {{- end }}
+    #       {{- if .Alerts.Firing }}
+    #         {{- if gt (len .Alerts) 1 }}Firing: {{ template "escape" $alert.Annotations.summary }} {{ end }}
+    #         {{- template "escape" $alert.Annotations.description }}{{ template "links" $alert }}
+    #       {{- end }}
+    #       {{- range .Alerts.Firing }}{{ if ne .Fingerprint $alert.Fingerprint }}Firing: {{ template "escape" .Annotations.summary }}
+    #         {{- if lt (len $.Alerts) 10 }} {{ template "escape" .Annotations.description }}{{ end }}{{ template "links" . }}
+    #       {{- end }}{{ end }}
     # msteamsv2_configs: &teams
     #   - webhook_url_file: /etc/alertmanager/teams
     #     send_resolved: true
     #     # The title and the text escape Markdown. Otherwise, a segment named [Sign in](https://example.org) would become a link.
     #     # Teams shows all titles of firing alerts in red, so an emoji indicates the severity.
-    #     title: '{{ if eq .Status "resolved" }}Resolved: {{ else if eq .CommonLabels.severity "warning" }}🟡 {{ else }}🔴 {{ end }}{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.summary | reReplaceAll `[\\\x60*_~\[\]<>&]` `\$0` | reReplaceAll `\]\(` `]\(` }}'
-    #     text: '{{ range $i, $a := or .Alerts.Firing .Alerts }}{{ $text := .Annotations.description }}{{ if $i }}{{ $text = .Annotations.summary }}{{ end }}{{ $text | reReplaceAll `[\\\x60*_~\[\]<>&]` `\$0` | reReplaceAll `\]\(` `]\(` }}{{ with .Annotations.runbook_url }} [What to do]({{ . }}){{ end }}{{ with .Annotations.dashboard_url }} · [Dashboard]({{ . }}){{ end }}{{ "\n\n" }}{{ end }}'
+    #     title: |-
+    #       {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
+    #       {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
+    #       {{- $ended := false }}
+    #       {{- range $old := .Alerts.Resolved }}
+    #         {{- $replaced := false }}{{ $rule := stringSlice "baseline" "window" "severity" }}
+    #         {{- range $.Alerts.Firing }}{{ if eq (print (.Labels.Remove $rule)) (print ($old.Labels.Remove $rule)) }}{{ $replaced = true }}{{ end }}{{ end }}
+    #         {{- if not $replaced }}{{ $ended = or $ended . }}{{ end }}
+    #       {{- end }}
+    #       {{- $reason := printf "%#v" . | reReplaceAll `^.*NotificationReason:"([a-z]+) .*|.*` "$1" }}
+    #       {{- $now := $alert.Annotations.description | reReplaceAll `(?s)^.* --to=(\S+).*|.*` "$1" }}
+    #       {{- $news := eq $reason "first" "new" }}
+    #       {{- if and $ended .Alerts.Firing }}{{ if or (not $reason) (and $news $ended.Labels.worsened) }}
+    #         {{- $news = and ($alert.StartsAt.After $ended.StartsAt) (lt ($ended.EndsAt.Sub $alert.StartsAt).Hours 2.0) }}
+    #       {{- end }}{{ end }}
+    #       {{- $summary := $alert.Annotations.summary }}{{ $separator := " Also firing: " }}
+    #       {{- if or $news (not $ended) }}{{ if eq $alert.Labels.severity "warning" }}🟡 {{ else }}🔴 {{ end }}{{ end }}
+    #       {{- if and $ended (not $news) }}
+    #         {{- $alert = $ended }}{{ $summary = reReplaceAll "much worse now: " "" $ended.Annotations.summary }}{{ $separator = " Still firing: " }}
+    #         {{- if $ended.Labels.worsened }}No longer much worse: {{ else if .Alerts.Firing }}Partly resolved: {{ else }}Resolved: {{ end }}
+    #       {{- else if $ended }}{{ len .Alerts.Firing }} firing, {{ len .Alerts.Resolved }} resolved:{{ " " }}
+    #       {{- else if eq $reason "repeat" "some" }}Still firing:{{ " " }}
+    #       {{- else if and (not $reason) (gt $now (($alert.StartsAt.UTC.AddDate 0 0 1).Format "2006-01-02T15:04")) }}Firing for over a day:{{ " " }}
+    #       {{- else if gt (len .Alerts.Firing) 1 }}{{ len .Alerts.Firing }} firing: {{ end }}
+    #       {{- range $i, $other := .Alerts.Firing }}{{ if and (lt $i 4) (ne .Fingerprint $alert.Fingerprint) }}
+    #         {{- $summary = print $summary $separator .Labels.alertname (and .Labels.channel " on ") .Labels.channel }}{{ $separator = ", " }}
+    #       {{- end }}{{ end }}
+    #       {{- $summary | reReplaceAll `[\\\x60*_~\[\]<>&]` `\$0` | reReplaceAll `\]\(` `]\(` }}{{ if gt (len .Alerts.Firing) 4 }}, ...{{ end }}
+    #     text: |-
+    #       {{- define "escape" }}{{ . | reReplaceAll `[\\\x60*_~\[\]<>&]` `\$0` | reReplaceAll `\]\(` `]\(` }}{{ end }}
+    #       {{- define "links" }}{{ with .Annotations.runbook_url }} [What to do]({{ . }}){{ end }}{{ with .Annotations.dashboard_url }} · [Dashboard]({{ . }}){{ end }}{{ "\n\n" }}{{ end }}
+    #       {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
+    #       {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
+    #       {{- range $old := .Alerts.Resolved }}
+    #         {{- $replaced := false }}{{ $rule := stringSlice "baseline" "window" "severity" }}
+    #         {{- range $.Alerts.Firing }}{{ if eq (print (.Labels.Remove $rule)) (print ($old.Labels.Remove $rule)) }}{{ $replaced = true }}{{ end }}{{ end }}
+    #         {{- if not $replaced }}{{ if .Labels.worsened }}No longer much worse{{ else }}Resolved{{ end }}: {{ template "escape" (reReplaceAll "much worse now: " "" .Annotations.summary) }}
+    #           {{- if eq .Fingerprint $alert.Fingerprint }} {{ template "escape" .Annotations.description }}{{ end }}{{ template "links" . }}{{ end }}
+    #       {{- end }}
+    #       {{- if .Alerts.Firing }}
+    #         {{- if gt (len .Alerts) 1 }}Firing: {{ template "escape" $alert.Annotations.summary }} {{ end }}
+    #         {{- template "escape" $alert.Annotations.description }}{{ template "links" $alert }}
+    #       {{- end }}
+    #       {{- range .Alerts.Firing }}{{ if ne .Fingerprint $alert.Fingerprint }}Firing: {{ template "escape" .Annotations.summary }}
+    #         {{- if lt (len $.Alerts) 10 }} {{ template "escape" .Annotations.description }}{{ end }}{{ template "links" . }}
+    #       {{- end }}{{ end }}
     # webhook_configs: &webhook   # sends the alerts as JSON to any HTTP endpoint
     #   - url: http://localhost:5001/alerts
     #     send_resolved: true

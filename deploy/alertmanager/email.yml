@@ -10,20 +10,55 @@ global:
   # smtp_auth_username: "alerts@example.org"
   # smtp_auth_password: "PASSWORD"
 
+# The comments in alertmanager.yml explain the templates.
 receivers:
   - name: assistant
     email_configs: &mail
       - to: "you@example.org"
         send_resolved: true
         headers:
-          Subject: '{{ if eq .Status "resolved" }}Resolved: {{ end }}{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.summary }}'
-        html: |
-          {{ range or .Alerts.Firing .Alerts }}
-          <p>{{ if eq .Status "resolved" }}Resolved: {{ end }}{{ .Annotations.summary }}
-          {{ with .Annotations.description }}<br>{{ . }}{{ end }}
-          {{ with .Annotations.runbook_url }}<br><a href="{{ . }}">What to do</a>{{ end }}
-          {{ with .Annotations.dashboard_url }}| <a href="{{ . }}">Dashboard</a>{{ end }}</p>
-          {{ end }}
+          Subject: |-
+            {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
+            {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
+            {{- $ended := false }}
+            {{- range $old := .Alerts.Resolved }}
+              {{- $replaced := false }}{{ $rule := stringSlice "baseline" "window" "severity" }}
+              {{- range $.Alerts.Firing }}{{ if eq (print (.Labels.Remove $rule)) (print ($old.Labels.Remove $rule)) }}{{ $replaced = true }}{{ end }}{{ end }}
+              {{- if not $replaced }}{{ $ended = or $ended . }}{{ end }}
+            {{- end }}
+            {{- $reason := printf "%#v" . | reReplaceAll `^.*NotificationReason:"([a-z]+) .*|.*` "$1" }}
+            {{- $now := $alert.Annotations.description | reReplaceAll `(?s)^.* --to=(\S+).*|.*` "$1" }}
+            {{- $news := eq $reason "first" "new" }}
+            {{- if and $ended .Alerts.Firing }}{{ if or (not $reason) (and $news $ended.Labels.worsened) }}
+              {{- $news = and ($alert.StartsAt.After $ended.StartsAt) (lt ($ended.EndsAt.Sub $alert.StartsAt).Hours 2.0) }}
+            {{- end }}{{ end }}
+            {{- $summary := $alert.Annotations.summary }}{{ $separator := " Also firing: " }}
+            {{- if and $ended (not $news) }}
+              {{- $alert = $ended }}{{ $summary = reReplaceAll "much worse now: " "" $ended.Annotations.summary }}{{ $separator = " Still firing: " }}
+              {{- if $ended.Labels.worsened }}No longer much worse: {{ else if .Alerts.Firing }}Partly resolved: {{ else }}Resolved: {{ end }}
+            {{- else if $ended }}{{ len .Alerts.Firing }} firing, {{ len .Alerts.Resolved }} resolved:{{ " " }}
+            {{- else if eq $reason "repeat" "some" }}Still firing:{{ " " }}
+            {{- else if and (not $reason) (gt $now (($alert.StartsAt.UTC.AddDate 0 0 1).Format "2006-01-02T15:04")) }}Firing for over a day:{{ " " }}
+            {{- else if gt (len .Alerts.Firing) 1 }}{{ len .Alerts.Firing }} firing: {{ end }}
+            {{- range $i, $other := .Alerts.Firing }}{{ if and (lt $i 4) (ne .Fingerprint $alert.Fingerprint) }}
+              {{- $summary = print $summary $separator .Labels.alertname (and .Labels.channel " on ") .Labels.channel }}{{ $separator = ", " }}
+            {{- end }}{{ end }}
+            {{- $summary }}{{ if gt (len .Alerts.Firing) 4 }}, ...{{ end }}
+        html: |-
+          {{- define "details" }}
+            {{- with .Annotations.description }}<br>{{ . }}{{ end }}
+            {{- with .Annotations.runbook_url }}<br><a href="{{ . }}">What to do</a>{{ end }}
+            {{- with .Annotations.dashboard_url }} | <a href="{{ . }}">Dashboard</a>{{ end }}
+          {{- end }}
+          {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
+          {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
+          {{- range $old := .Alerts.Resolved }}
+            {{- $replaced := false }}{{ $rule := stringSlice "baseline" "window" "severity" }}
+            {{- range $.Alerts.Firing }}{{ if eq (print (.Labels.Remove $rule)) (print ($old.Labels.Remove $rule)) }}{{ $replaced = true }}{{ end }}{{ end }}
+            {{- if not $replaced }}<p>{{ if .Labels.worsened }}No longer much worse{{ else }}Resolved{{ end }}: {{ reReplaceAll "much worse now: " "" .Annotations.summary }}{{ template "details" . }}</p>{{ end }}
+          {{- end }}
+          {{- if .Alerts.Firing }}<p>Firing: {{ $alert.Annotations.summary }}{{ template "details" $alert }}</p>{{ end }}
+          {{- range .Alerts.Firing }}{{ if ne .Fingerprint $alert.Fingerprint }}<p>Firing: {{ .Annotations.summary }}{{ template "details" . }}</p>{{ end }}{{ end }}
   - name: operations
     email_configs: *mail
   - name: pager

@@ -92,8 +92,19 @@ func (in *inbox) serveSMTP(conn net.Conn) {
 // given alerts in JSON. It returns the inbox that gets the notifications.
 func notify(t *testing.T, alerts ...string) *inbox {
 	t.Helper()
+	server, in := alertmanagerWithInbox(t, uncommentedExamples(t))
+	postAlerts(t, server, alerts...)
+	return in
+}
+
+func uncommentedExamples(t *testing.T) string {
+	return regexp.MustCompile(`(?m)^    # ([^T])`).ReplaceAllString(read(t, filepath.Join(deploy, "alertmanager/alertmanager.yml")), "    $1")
+}
+
+// alertmanagerWithInbox starts Alertmanager with a short group_wait, and points its integrations at a new inbox.
+func alertmanagerWithInbox(t *testing.T, config string) (*proctest.Server, *inbox) {
+	t.Helper()
 	alertmanager, dir, in := proctest.Tool(t, "ALERTMANAGER"), t.TempDir(), newInbox(t)
-	config := regexp.MustCompile(`(?m)^    # ([^T])`).ReplaceAllString(read(t, filepath.Join(deploy, "alertmanager/alertmanager.yml")), "    $1")
 	for _, name := range []string{"slack", "teams", "pagerduty"} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(in.web.URL+"/"+name), 0o600))
 	}
@@ -103,12 +114,15 @@ func notify(t *testing.T, alerts ...string) *inbox {
 	require.NoError(t, os.WriteFile(file, []byte(config), 0o600))
 	server := proctest.Listening(proctest.Start(t, exec.Command(alertmanager, "--config.file="+file, "--storage.path="+dir, "--web.listen-address=127.0.0.1:0", "--cluster.listen-address=")))
 	server.Ready()
+	return server, in
+}
 
+func postAlerts(t *testing.T, server *proctest.Server, alerts ...string) {
+	t.Helper()
 	answer, err := http.Post(server.URL()+"/api/v2/alerts", "application/json", strings.NewReader("["+strings.Join(alerts, ",")+"]"))
 	require.NoError(t, err)
 	require.NoError(t, answer.Body.Close())
 	require.Equal(t, http.StatusOK, answer.StatusCode)
-	return in
 }
 
 // next waits for a notification, and returns the name of its integration and its text.
@@ -138,7 +152,7 @@ func TestExampleNotificationsAreComplete(t *testing.T) {
 	in := notify(t, alerts...)
 
 	headline := map[string]string{
-		"mail": "Subject: %s", "slack": `"title": "%s"`, "teams": ` %s"`, "pagerduty": `"summary": "%s`, "webhook": `"summary": "%s"`,
+		"mail": "Subject: %s", "slack": `"title": "%s`, "teams": ` %s`, "pagerduty": `"summary": "%s`, "webhook": `"summary": "%s"`,
 	}
 	colours := map[string]map[bool]string{ // indexed by whether the alert is critical
 		"slack": {true: `"color": "danger"`, false: `"color": "warning"`}, "teams": {true: `"text": "🔴 `, false: `"text": "🟡 `}, "pagerduty": {true: `"severity": "critical"`},
@@ -153,7 +167,11 @@ func TestExampleNotificationsAreComplete(t *testing.T) {
 		if where == "pagerduty" {
 			require.Equal(t, "BotSilent", name, "only critical alerts may page")
 		}
-		require.Contains(t, text, fmt.Sprintf(headline[where], name+": shop on "+channels[0]+" has trouble."))
+		summary := name + ": shop on " + channels[0] + " has trouble."
+		if len(channels) == 2 && where != "pagerduty" && where != "webhook" {
+			summary = "2 firing: " + summary
+		}
+		require.Contains(t, text, fmt.Sprintf(headline[where], summary))
 		for _, channel := range channels {
 			require.Contains(t, text, name+": shop on "+channel+" has trouble.")
 			if where != "pagerduty" || channel == channels[0] {
