@@ -95,7 +95,7 @@ func (r *Report) significantChanges() findings {
 	}
 	f.worse, f.better = mostSignificant(ofKPIs)
 	if slices.ContainsFunc(f.worse.changes, func(c change) bool { return c.series.hasOutlierIn(r.timeline.previous) }) {
-		f.worse.note = strings.TrimSpace("The usual values leave out incidents in the previous period. " + f.worse.note)
+		f.worse.note = strings.TrimSpace("The usual values leave out incidents and holidays in the previous period. " + f.worse.note)
 	}
 	f.evaluators, _ = mostSignificant(ofEvaluators)
 	f.evaluators.note = strings.TrimSpace("The meaning of a high score depends on the evaluator. " + f.evaluators.note)

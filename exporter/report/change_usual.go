@@ -35,6 +35,36 @@ func (t *timeline) findWeekend(s, chats *kpiSeries) {
 		add(period, chats.now, s.now)
 	}
 	s.weekend = calendar.FindWeekend(days)
+	if daysIn(period) < 6 { // In a longer period, a holiday has little weight.
+		t.findHolidays(s, chats)
+	}
+}
+
+// findHolidays marks the days of the previous period that were quiet, although the same weekday has ordinary traffic now.
+func (t *timeline) findHolidays(s, chats *kpiSeries) {
+	var now, before [7]float64 // the chats of each weekday, in the hours that the period covers
+	for step, counterpart := range t.counterparts {
+		if counterpart >= 0 {
+			weekday := t.spans[step].From.Weekday()
+			now[weekday] += chats.spans[step].sum
+			before[weekday] += chats.spans[counterpart].sum
+		}
+	}
+	var days []calendar.Day
+	var daysOff observation
+	for _, i := range t.earlier {
+		if t.isDayOff(s, i) && !t.spans[i].From.Before(t.previous.To) {
+			daysOff = daysOff.plus(s.spans[i])
+		}
+		days = append(days, calendar.Day{Weekday: t.spans[i].From.Weekday(), Traffic: chats.spans[i].sum})
+	}
+	for n, day := range days {
+		if s.withSwing(minSwing).improvement(s.spans[t.earlier[n]], daysOff) >= outlierDeviations { // A failure may have begun since.
+			continue
+		}
+		day.Traffic *= now[day.Weekday] / max(1, before[day.Weekday])
+		s.weekend = s.weekend.WithoutHoliday(days, day)
+	}
 }
 
 func (t *timeline) isDayOff(s *kpiSeries, span int) bool {
@@ -48,6 +78,10 @@ func (t *timeline) findUsual(s *kpiSeries) {
 	spans := t.earlier
 	if s.before.cases == 0 {
 		spans = t.stepIndexes()
+	}
+	isHoliday := func(span int) bool { return s.weekend.HadHoliday(t.spans[span].From) }
+	if slices.ContainsFunc(spans, isHoliday) && s.weekend.Share(t.previous) == 0 { // Only working days can stand in for it.
+		spans = slices.DeleteFunc(slices.Clone(spans), func(span int) bool { return t.isDayOff(s, span) })
 	}
 	typical := s.typical(spans)
 	if rest := t.outsideLongIncident(s, spans, typical); rest != nil {
@@ -120,6 +154,7 @@ func (t *timeline) outsideLongIncident(s *kpiSeries, spans []int, typical observ
 }
 
 // isOutlier reports whether a span was much worse than a typical span, and the weekly rhythm does not explain that.
+// A holiday is also an outlier if it was much better.
 func (t *timeline) isOutlier(s *kpiSeries, span int, typical observation) bool {
 	o := s.spans[span]
 	isFarWorse := s.improvement(o, typical) <= -outlierDeviations
@@ -133,7 +168,8 @@ func (t *timeline) isOutlier(s *kpiSeries, span int, typical observation) bool {
 	isOneOff := isFarWorse && s.improvement(o, t.sameWeekday(s, span)) <= -clearlyWorse
 	calm := s.withSwing(minSwing) // The estimated swing may be due to the very incidents that are sought.
 	isExtreme := s.factor(o, typical) >= calendar.MaxFactor(onWeekend) && calm.improvement(o, typical) <= -outlierDeviations
-	return isOneOff || isExtreme
+	isHoliday := s.weekend.HadHoliday(t.spans[span].From) && math.Abs(calm.rise(o, typical)) >= outlierDeviations
+	return isOneOff || isExtreme || isHoliday
 }
 
 // sameWeekday returns the sum of the period's steps that have the same weekday as a span. It is empty unless the span is a day.

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -108,7 +110,7 @@ func TestPreviousValueStillIncludesAnEarlierOutage(t *testing.T) {
 	row := findRow(t, r.Rows, "Tool error rate")
 	assert.InDelta(t, 2.0/7, row.Previous, 1e-9)
 	assert.Empty(t, r.verdict(&row), "the fall from the previous period is marked neither better nor worse")
-	assert.Equal(t, "The usual values leave out incidents in the previous period.", r.findings.worse.note)
+	assert.Equal(t, "The usual values leave out incidents and holidays in the previous period.", r.findings.worse.note)
 }
 
 func TestEarlierTimeIsReadInStepsThatSuitItsLength(t *testing.T) {
@@ -137,5 +139,32 @@ func TestOrdinaryPartsOfATimeRange(t *testing.T) {
 		10: decemberRanges(2, 4, 6, 8, 9, 10),
 	} {
 		require.Equal(t, want, s.withoutOutliers(decemberRange(1, end)), "until %v December", end)
+	}
+}
+
+func TestHolidayIsNotTheUsualValueOfAWorkingDay(t *testing.T) {
+	for name, c := range map[string]struct{ holiday, weekend, chatsToday, want float64 }{
+		"better days off":             {0.2, 0.2, 1000, 1},
+		"worse days off":              {2, 2, 1000, 1},
+		"each Monday is quiet":        {0.2, 0.2, 600, 0.2},
+		"a failure since the holiday": {0.2, 1, 1000, 0.2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			monday := newTimeline(parsePeriod(t, "2026-03-09", "2026-03-09"), hour)
+			s := calmSeries(&collectors.FallbackRate, len(monday.spans))
+			chats := calmSeries(&collectors.Chats, len(monday.spans))
+			odds := map[int]float64{2: c.holiday, 7: c.weekend, 8: c.weekend, 9: 2}
+			traffic := map[int]float64{2: 600, 7: 600, 8: 600, 9: c.chatsToday}
+			for i, span := range monday.spans {
+				days := daysIn(span)
+				s.spans[i] = dayWithOdds(cmp.Or(odds[span.From.Day()], 1))
+				chats.spans[i] = observation{days * cmp.Or(traffic[span.From.Day()], 1000), days, days}
+			}
+			s.before = dayWithOdds(c.holiday)
+			s.now = dayWithOdds(2)
+			monday.findWeekend(s, chats)
+			monday.findUsual(s)
+			assert.InDelta(t, dayWithOdds(c.want).value(), s.usual.value(), 1e-6)
+		})
 	}
 }

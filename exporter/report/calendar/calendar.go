@@ -22,6 +22,7 @@ func MaxFactor(onWeekend bool) float64 {
 type Weekend struct {
 	days       weekdays
 	quiet, bad weekdays // see quietWeekdays and badWeekdays; they can include working days
+	holidays   weekdays // see WithoutHoliday
 }
 
 // weekdays is a set with one bit for each time.Weekday.
@@ -89,7 +90,11 @@ func FindWeekend(days []Day) Weekend {
 	if len(days) == 0 {
 		return Weekend{}
 	}
-	w := Weekend{days: saturdayAndSunday, quiet: quietWeekdays(days), bad: badWeekdays(days)}
+	return Weekend{quiet: quietWeekdays(days), bad: badWeekdays(days)}.withDaysOff()
+}
+
+func (w Weekend) withDaysOff() Weekend {
+	w.days = saturdayAndSunday
 	switch {
 	case w.quiet&^saturdayAndSunday != 0 && !w.bad.hasRun(saturdayAndSunday):
 		w.days = w.quiet
@@ -99,11 +104,37 @@ func FindWeekend(days []Day) Weekend {
 	return w
 }
 
+// WithoutHoliday makes today's weekday a working day if it was quiet among the earlier days, but has ordinary traffic today.
+// The two common weekends stay days off even if they are busy.
+func (w Weekend) WithoutHoliday(earlier []Day, today Day) Weekend {
+	const maxHolidays = 2 // in consecutive weeks, such as Christmas and New Year's Day
+	same := slices.DeleteFunc(slices.Clone(earlier), func(d Day) bool { return d.Weekday != today.Weekday })
+	isCommon := saturdayAndSunday.has(today.Weekday) || today.Weekday == time.Friday && w.days == fridayAndSaturday
+	if isCommon || len(same) == 0 || len(same) > maxHolidays {
+		return w
+	}
+	peak := busiestFirst(same)[0].Traffic
+	typical := busiestFirst(earlier)[(len(earlier)-1)/3].Traffic // With holidays, half of the days can be quiet.
+	if !isClearlyLess(peak, typical) || today.Traffic < (peak+typical)/2 {
+		return w
+	}
+	w.holidays |= 1 << today.Weekday
+	w.quiet &^= w.holidays
+	return w.withDaysOff()
+}
+
+// HadHoliday reports whether t falls on a weekday that was a holiday in the earlier weeks.
+func (w Weekend) HadHoliday(t time.Time) bool { return w.holidays.has(t.Weekday()) }
+
+func busiestFirst(days []Day) []Day {
+	return slices.SortedFunc(slices.Values(days), func(a, b Day) int { return cmp.Compare(b.Traffic, a.Traffic) })
+}
+
 // quietWeekdays returns the weekdays that always have little traffic. An outage or a holiday is quiet too, so a weekday must have
 // been similarly quiet twice. If it occurs only once in a whole week, an adjacent weekday must be quiet.
 func quietWeekdays(days []Day) (confirmed weekdays) {
 	const maxVariation = 1.25 // of a day off from week to week
-	days = slices.SortedFunc(slices.Values(days), func(a, b Day) int { return cmp.Compare(b.Traffic, a.Traffic) })
+	days = busiestFirst(days)
 	typical := days[(len(days)-1)/2].Traffic
 	traffic := map[time.Weekday][]float64{} // the busiest day first
 	var peaks []Day                         // the busiest day of each weekday

@@ -13,7 +13,9 @@ import (
 var monday = time.Date(2026, 11, 2, 0, 0, 0, 0, time.UTC)
 
 // weekendOf returns the days off of a bot whose days are given as one letter each, starting on a Monday.
-func weekendOf(fromMonday string) Weekend {
+func weekendOf(fromMonday string) Weekend { return FindWeekend(daysOf(fromMonday)) }
+
+func daysOf(fromMonday string) []Day {
 	kinds := map[rune]Day{
 		'W': {Traffic: 1000, FailureRate: 0.08}, // a working day
 		'S': {Traffic: 760, FailureRate: 0.08},  // almost a quarter less traffic
@@ -31,7 +33,7 @@ func weekendOf(fromMonday string) Weekend {
 		day.Weekday = monday.AddDate(0, 0, n).Weekday()
 		days = append(days, day)
 	}
-	return FindWeekend(days)
+	return days
 }
 
 // namesOf lists the weekdays that match.
@@ -104,4 +106,28 @@ func TestShareIsThePartOfARangeOnDaysOff(t *testing.T) {
 	wednesdayToSaturday := timetext.TimeRange{From: monday.AddDate(0, 0, 2), To: monday.AddDate(0, 0, 6)}
 	assert.Equal(t, 0.25, Weekend{}.Share(wednesdayToSaturday))
 	assert.Equal(t, 0.5, Weekend{days: fridayAndSaturday}.Share(wednesdayToSaturday))
+}
+
+func TestOrdinaryTrafficShowsThatAQuietWeekdayWasAHoliday(t *testing.T) {
+	for name, c := range map[string]struct{ untilToday, daysOff, holiday string }{
+		"a Monday":                     {"qWWWWqqW", "Sat Sun", "Mon"},
+		"a Friday":                     {"WWWWqqqWWWWW", "Sat Sun", "Fri"},
+		"a Wednesday":                  {"WWqWWqqWWW", "Sat Sun", "Wed"},
+		"two Thursdays":                {"WWWqWqqWWWqWqqWWWs", "Sat Sun", "Thu"},
+		"before a Friday and Saturday": {"WWWqqqWWWWW", "Fri Sat", "Thu"},
+		"mostly quiet days":            {"WWqqWqqWWqqqqqWWWW", "Sat Sun", "Thu"},
+		"quiet again":                  {"qWWWWqqq", "Mon Sat Sun", ""},
+		"quiet only today":             {"WWWWWqqq", "Sat Sun", ""},
+		"three quiet Mondays":          {"qWWWWWqqWWWWWqqWWWWWqW", "Mon Sun", ""},
+		"a busy Saturday":              {"WWWWWqqWWWWWW", "Sat Sun", ""},
+		"a busy Friday off":            {"WWWWqqWWWWWW", "Fri Sat", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			days := daysOf(c.untilToday)
+			earlier := days[:len(days)-1]
+			weekend := FindWeekend(earlier).WithoutHoliday(earlier, days[len(earlier)])
+			assert.Equal(t, c.daysOff, namesOf(weekend.Contains))
+			assert.Equal(t, c.holiday, namesOf(weekend.HadHoliday))
+		})
+	}
 }

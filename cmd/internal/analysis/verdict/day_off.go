@@ -12,13 +12,25 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
-// findWeekend sets the days off of all periods. Only the baseline counts, so that a bad release cannot pass for a day off.
+// findWeekend sets the days off of all periods. The new period can only remove a day off, so that a bad release cannot pass for one.
 func (p *periods) findWeekend() {
 	daysOff := calendar.FindWeekend(calendarDays(p.baseline))
+	daysOff = lookback.WithoutHolidays(daysOff, p.new.TimeRange, p.trafficIn)
 	for _, period := range append(p.all(), p.earlier...) {
 		period.daysOff = daysOff
 		period.weekend = daysOff.Share(period.TimeRange)
 	}
+}
+
+// trafficIn returns the number of chats in some hours of one day, or false if no period covers them.
+func (p *periods) trafficIn(hours timetext.TimeRange) (chats float64, ok bool) {
+	for _, period := range p.all() {
+		if !hours.From.Before(period.From) && !hours.To.After(period.To) {
+			chats += period.calendarDay(hours).Traffic
+			ok = true
+		}
+	}
+	return chats, ok
 }
 
 // calendarDays describes each day of some periods.

@@ -43,3 +43,22 @@ func TestDaysOffExcuseNoTotalFailure(t *testing.T) {
 		})
 	}
 }
+
+func TestReleaseAfterTwoHolidaysIsComparedWithWorkingDays(t *testing.T) {
+	const fast, usual, slow = "ask 1s reply", "ask 4s reply", "ask 12s reply"
+	for _, c := range []struct{ daysOff, release string }{{fast, usual}, {slow, slow}} {
+		var traffic strings.Builder
+		fmt.Fprintln(&traffic, 0, 300, c.release)
+		for day := 1; day <= 14; day++ {
+			switch releaseTime.AddDate(0, 0, -day).Weekday() {
+			case releaseTime.Weekday(), time.Saturday, time.Sunday:
+				fmt.Fprintln(&traffic, day, 120, c.daysOff)
+			default:
+				fmt.Fprintln(&traffic, day, 300, usual)
+			}
+		}
+		r := judgeTraffic(t, traffic.String())
+		assert.Equal(t, c.release == slow, r.Verdict == Worse, c)
+		assert.Empty(t, r.Doubts, c)
+	}
+}

@@ -131,6 +131,9 @@ func (s *sample) compareHours(c candidate, from, to, history, cycle int, keep fu
 		h.explained = max(min(h.explained, partlyUsual), explainedPart(now.matching, same.matching, other.matching))
 		h.excess = excessScore(minOddsRatio, now.matching, same.matching, now.matching, same.matching)
 	}
+	if cycle == week && s.weekend.HadHoliday(s.timeOf((from+to)/2)) {
+		h.explained = 0
+	}
 	if cycle == week && s.alwaysOpen {
 		limit := s.weeklyLimit(from, to)
 		if now.all.odds() > limit*other.all.odds() || gotWorse && now.matching.odds() > limit*other.matching.odds() {
@@ -174,7 +177,11 @@ func (c *Cases) findWeekend(s *sample, until time.Time) calendar.Weekend {
 		_, cases := s.count(s.index(hours.From.UnixNano()), s.index(hours.To.UnixNano()), nil)
 		days = append(days, calendar.Day{Weekday: hours.From.Weekday(), Traffic: cases.all, FailureRate: cases.bad / max(1, cases.all)})
 	}
-	return calendar.FindWeekend(days)
+	lastDay := timetext.TimeRange{From: until.In(c.zone).AddDate(0, 0, -1), To: until.In(c.zone)}
+	return lookback.WithoutHolidays(calendar.FindWeekend(days), lastDay, func(hours timetext.TimeRange) (float64, bool) {
+		_, cases := s.count(s.index(hours.From.UnixNano()), s.index(hours.To.UnixNano()), nil)
+		return cases.all, c.covers(hours)
+	})
 }
 
 // explainedPart returns how much of the rise in the failure rate from other to now is also present in same. It returns 0 unless same

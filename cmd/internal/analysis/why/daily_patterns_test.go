@@ -244,3 +244,22 @@ func TestOccurrencesCountHowOftenAPeriodContainsEachTimeOfDay(t *testing.T) {
 		assert.Equal(t, c.want, s.occurrences(period, c.cycle), name)
 	}
 }
+
+func TestHolidaysAreNoWeeklyPattern(t *testing.T) {
+	start := time.Date(2025, 12, 22, 0, 0, 0, 0, time.UTC)
+	today := time.Date(2026, 1, 8, 0, 0, 0, 0, time.UTC)
+	end := today.Add(18 * time.Hour)
+	all := dailyTraffic(rand.New(rand.NewPCG(1, 1)), start, end, 100, func(m moment) float64 {
+		return rateIf(m.Weekday() == time.Thursday, 0.2, 0.1)
+	})
+	for quietUntil, want := range map[time.Time]bool{today: false, end: true} {
+		s := all.filter(func(i int) bool {
+			at := all.timeOf(i)
+			return i%2 == 0 || at.Weekday() != time.Thursday || at.After(quietUntil)
+		})
+		c := &Cases{judged: s.cases, zone: time.UTC}
+		s.weekend = c.findWeekend(s, end)
+		_, isPattern := s.findPattern(candidate{}, s.index(today.UnixNano()), keepAll)
+		assert.Equal(t, want, isPattern, "Thursdays are quiet until %s", quietUntil)
+	}
+}
