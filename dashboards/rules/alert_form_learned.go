@@ -69,7 +69,9 @@ func (i incidentAlert) rule(sel selection, a Alert) Alert {
 		subject = append(subject, collectors.Worsened)
 		a.comment = "The gauges stay at 1 or more until a recovery, or for 3 weeks."
 	}
-	a.Expr = lastKnown(gauges.Max(subject...)).Where(">=", minDeviation(sel.settings))
+	// The subquery lags by up to a minute. If the rule matched after the incident's end, its annotations would lose their figures.
+	current := gauges.Max(subject...)
+	a.Expr = current.Or(lastKnown(current)).Where(">=", minDeviation(sel.settings))
 
 	// The gauge already allows for chance, so the rule waits only if the user asked for it.
 	if sel.settings.common().For == sel.spec.defaults.common().For {

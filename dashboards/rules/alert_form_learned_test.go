@@ -63,7 +63,8 @@ func hoursAfterOnset(at time.Time) float64 { return at.Sub(afterEpoch(onset)).Ho
 
 func TestLearnedRuleIsOneComparison(t *testing.T) {
 	const gauges = `(bot_incident_worsening_deviation\{[^{}]+\}\sor )?bot_baseline_deviation\{[^{}]+\}`
-	const comparison = `^last_over_time\(max by \([a-z, ]+\) \(` + gauges + `\)\[6h:1m\]\) >= 1$`
+	const current = `max by \([a-z, ]+\) \(` + gauges + `\)`
+	const comparison = `^\(` + current + `\sor last_over_time\(` + current + `\[6h:1m\]\)\) >= 1$`
 	cfg := Defaults()
 	cfg.Replicas = []string{"instance"}
 	rules := slices.DeleteFunc(append(AlertRules(Defaults()), AlertRules(cfg)...), func(a *Alert) bool {

@@ -34,6 +34,7 @@ type shareAlert struct {
 	reported   collectors.Count // if set, the bot must have had such events before the window, or it may not report them
 
 	orElse func(sel selection, w Duration) promql.Expr // if set, the denominators that would be missing otherwise
+	refine func(selection, *Alert, Share)              // if set, changes each rule of a fixed threshold
 }
 
 // description returns a sentence, without its period, that spells out what the ratio measures.
@@ -105,7 +106,7 @@ func (a shareAlert) high(sel selection, s Share) {
 			lately = ". The rate over the last " + last.words() + " shows no recovery"
 			recovery = ". The alert resolves early if the rate in the last " + last.String() + " is no longer above the threshold"
 		}
-		sel.addAlert(Alert{
+		rule := Alert{
 			Window: w.String(), period: w, Expr: a.above(sel, s, w),
 			Summary: fmt.Sprintf("%sthe %s was {{ $value | humanizePercentage }} in the last %s (threshold %s).",
 				prefix, a.rate, w.words(), formatPercent(s.Above)),
@@ -113,7 +114,11 @@ func (a shareAlert) high(sel selection, s Share) {
 			Cause:       a.cause.annotation(sel.builder, w), Meaning: a.meaning,
 			Threshold: fmt.Sprintf("the %s in the last %s is above %s. That period must have at least %s %s%s",
 				a.rate, w, formatPercent(s.Above), formatNumber(s.MinCount), cmp.Or(a.counted, a.wholes), recovery),
-		})
+		}
+		if a.refine != nil {
+			a.refine(sel, &rule, s)
+		}
+		sel.addAlert(rule)
 	}
 }
 

@@ -1,6 +1,9 @@
 package rules
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
@@ -27,10 +30,8 @@ func streamAlerts() []alertSpec {
 				Threshold: "the exporter rejected more than {above} messages in the last {window} and counted no events",
 			})
 		}),
-		alert("BotEventsRejectedHigh", Share{
-			Common: Common{Severity: warning, For: 5 * minute}, Windows: []Duration{30 * minute}, Above: 0.1, MinCount: 10,
-		}, shareAlert{
-			kpi: rejected, minOfParts: true, per: []metric.Label{eventKind}, orElse: rejectedWithoutKind,
+		alert("BotEventsRejectedHigh", rejectionDefaults(), shareAlert{
+			kpi: rejected, minOfParts: true, per: []metric.Label{eventKind}, orElse: rejectedWithoutKind, refine: addRareRejections,
 			prefix: "Job {{ $labels.job }}, {{ with index $labels \"kind\" }}event type {{ . }}{{ else }}unknown event type{{ end }}: ",
 			rate:   "rejection rate", wholes: "events of this type", counted: "rejected events",
 			parts: "were rejected as invalid and are missing from the KPIs",
@@ -92,12 +93,47 @@ func addPossibleLoss(sel selection, a *Alert) {
 
 var eventKind = collectors.Events.Label("kind")
 
+// strayShare is the number of messages of unknown type that is tolerated for each valid event.
+const strayShare = 0.001
+
+func rejectionDefaults() Share {
+	return Share{Common: Common{Severity: warning, For: 5 * minute}, Windows: []Duration{30 * minute}, Above: 0.1, MinCount: 10}
+}
+
 // rejectedWithoutKind returns the number of rejected messages whose event type is unknown. No valid event has that type, so
 // their rejection rate is 100%. They are left out if they are only strays among the valid events.
 func rejectedWithoutKind(sel selection, w Duration) promql.Expr {
-	const strayShare = 0.001
-	strays := promql.Number(strayShare).Mul(sel.count(collectors.All(collectors.Events), w, 0))
+	s, _ := sel.settings.(Share)
+	tolerated := strayShare
+	// A lower threshold must not make a warning less sensitive.
+	if above := rejectionDefaults().Above; s.Above > above || s.Above < above && s.Severity == critical {
+		tolerated = round(s.Above / max(1-s.Above, strayShare)) // The threshold is a share of all messages.
+	}
+	strays := promql.Number(tolerated).Mul(sel.count(collectors.All(collectors.Events), w, 0))
 	return sel.count(collectors.RejectedEvents.Numerator, w, 0, eventKind).CompareOn(">", strays, sel.perInstallation()...)
+}
+
+// addRareRejections extends a rule to messages of unknown type that are too rare for its window, such as a renamed handover. It adds
+// up only a few messages of each window that is below the minimum count, so that the alert does not outlast a burst.
+func addRareRejections(sel selection, a *Alert, s Share) {
+	const period, maxPerWindow = 12 * hour, 2
+	defaults := rejectionDefaults()
+	isLessSensitive := s.Above > defaults.Above || s.MinCount > defaults.MinCount
+	if isLessSensitive || s.Severity == critical || !slices.Equal(s.Windows, defaults.Windows) {
+		return
+	}
+	w := a.period.window()
+	rejected := sel.scope.Of(collectors.EventsRejected).Is(eventKind, "").Increase(w).Sum(sel.perInstallation()...)
+	total := rejected.Where("<", defaults.MinCount).Func("clamp_max", maxPerWindow).Over("sum_over_time", period.window(), w)
+	strays := promql.Number(strayShare).Mul(sel.count(collectors.All(collectors.Events), period, 0))
+	a.Expr = a.Expr.Or(total.Where(">=", defaults.MinCount).Compare(">", strays).Func("sgn")) // Their rejection rate is 100%.
+	a.comment = "The last part finds rare messages of unknown type, and leaves out bursts."
+	a.Threshold += ". Messages of unknown type can also be spread over " + period.String()
+	// Without an event type, the texts cannot tell which period has fired.
+	const ifKind = `{{ if index $labels "kind" }}`
+	last := " the last " + a.period.words()
+	a.Summary = strings.Replace(a.Summary, " in"+last, ifKind+" in"+last+"{{ end }}", 1)
+	a.Description = strings.Replace(a.Description, "In"+last, ifKind+"In"+last+"{{ else }}Recently{{ end }}", 1)
 }
 
 // spanAlerts returns the alerts on the span stream, from which receivers derive chats. Their

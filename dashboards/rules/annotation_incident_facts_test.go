@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/prometheus/prometheus/model/labels"
 	"github.com/prometheus/prometheus/promql"
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // incidentGauges returns the series with which one exporter describes an incident.
@@ -48,5 +50,18 @@ func TestSummaryAndLinkStateTheFactsOfTheIncident(t *testing.T) {
 			assert.Equal(t, c.summary, summary)
 			assert.Contains(t, h.expandAnnotation(t, annotations["dashboard_url"], firing), c.link)
 		})
+	}
+}
+
+func TestResolvedAlertKeepsItsFiguresAtAnyOffset(t *testing.T) {
+	rules := rulesNamed(t, "BotCSATDropped", "{}")
+	for scrapes := 20; scrapes < 24; scrapes++ {
+		gauges := incidentGauges(`kpi="csat"`, 14400, 40, 110, 168) + `bot_baseline_deviation{kpi="csat"} 2;`
+		h := firingCase{interval: "15s", series: strings.ReplaceAll(gauges, ";", fmt.Sprintf("x%d 0x80;", scrapes))}.history(t)
+		for offset := 5 * time.Second; offset < time.Minute; offset += 15 * time.Second {
+			alerts := h.evaluate(t, rules, offset, 20*time.Minute, time.Minute)
+			require.Len(t, alerts, 1)
+			assert.Contains(t, alerts[0].Annotation(t, "summary", alerts[0].Until), "40 CSAT ratings", "%d scrapes, offset %s", scrapes, offset)
+		}
 	}
 }

@@ -14,11 +14,17 @@ spec:
         # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotHandoverRateHigh
           expr: |-
-            last_over_time(
+            (
               max by (cluster, namespace, job, bot, channel, worsened) (
                 bot_incident_worsening_deviation{kpi="handover"}
                 or bot_baseline_deviation{kpi="handover",direction="up"}
-              )[6h:1m]
+              )
+              or last_over_time(
+                max by (cluster, namespace, job, bot, channel, worsened) (
+                  bot_incident_worsening_deviation{kpi="handover"}
+                  or bot_baseline_deviation{kpi="handover",direction="up"}
+                )[6h:1m]
+              )
             ) >= 1
           keep_firing_for: 10m
           labels:
@@ -58,7 +64,11 @@ spec:
         # Fires if handovers have almost stopped, unless LLM errors explain it.
         # The gauge reaches 1 when the rate is clearly below a tenth of its usual value, and stays there until handovers return.
         - alert: BotHandoverFell
-          expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})[6h:1m]) >= 1
+          expr: |-
+            (
+              max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})
+              or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})[6h:1m])
+            ) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -125,7 +135,11 @@ spec:
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the missed handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day (threshold 50%).'
         # Fires if hardly any handovers have been accepted, unless another incident explains it.
         - alert: BotEventsMissing
-          expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})[6h:1m]) >= 1
+          expr: |-
+            (
+              max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})
+              or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})[6h:1m])
+            ) >= 1
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -215,7 +229,11 @@ spec:
         # Fires if the fallback rate is higher than usual, unless LLM errors explain it.
         # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotFallbackRateHigh
-          expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="fallback"} or bot_baseline_deviation{kpi="fallback"})[6h:1m]) >= 1
+          expr: |-
+            (
+              max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="fallback"} or bot_baseline_deviation{kpi="fallback"})
+              or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="fallback"} or bot_baseline_deviation{kpi="fallback"})[6h:1m])
+            ) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -252,7 +270,11 @@ spec:
         # Fires if the abandonment rate is higher than usual, unless LLM errors explain it.
         # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotChatsAbandoned
-          expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="abandonment"} or bot_baseline_deviation{kpi="abandonment"})[6h:1m]) >= 1
+          expr: |-
+            (
+              max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="abandonment"} or bot_baseline_deviation{kpi="abandonment"})
+              or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="abandonment"} or bot_baseline_deviation{kpi="abandonment"})[6h:1m])
+            ) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -292,7 +314,11 @@ spec:
         # Fires if a segment's escalation or abandonment rate is higher than usual, unless another incident explains it.
         # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotSegmentUnhealthy
-          expr: last_over_time(max by (cluster, namespace, job, bot, channel, segment, outcome, worsened) (bot_incident_worsening_deviation{kpi="segment_outcome"} or bot_baseline_deviation{kpi="segment_outcome"})[6h:1m]) >= 1
+          expr: |-
+            (
+              max by (cluster, namespace, job, bot, channel, segment, outcome, worsened) (bot_incident_worsening_deviation{kpi="segment_outcome"} or bot_baseline_deviation{kpi="segment_outcome"})
+              or last_over_time(max by (cluster, namespace, job, bot, channel, segment, outcome, worsened) (bot_incident_worsening_deviation{kpi="segment_outcome"} or bot_baseline_deviation{kpi="segment_outcome"})[6h:1m])
+            ) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -310,11 +336,17 @@ spec:
         # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotNegativeFeedbackHigh
           expr: |-
-            last_over_time(
+            (
               max by (cluster, namespace, job, bot, channel, worsened) (
                 bot_incident_worsening_deviation{kpi="negative_feedback"}
                 or bot_baseline_deviation{kpi="negative_feedback"}
-              )[6h:1m]
+              )
+              or last_over_time(
+                max by (cluster, namespace, job, bot, channel, worsened) (
+                  bot_incident_worsening_deviation{kpi="negative_feedback"}
+                  or bot_baseline_deviation{kpi="negative_feedback"}
+                )[6h:1m]
+              )
             ) >= 1
           keep_firing_for: 10m
           labels:
@@ -383,7 +415,11 @@ spec:
         # Fires if the average CSAT rating is lower than usual, unless LLM errors explain it.
         # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotCSATDropped
-          expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="csat"} or bot_baseline_deviation{kpi="csat"})[6h:1m]) >= 1
+          expr: |-
+            (
+              max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="csat"} or bot_baseline_deviation{kpi="csat"})
+              or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="csat"} or bot_baseline_deviation{kpi="csat"})[6h:1m])
+            ) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -415,7 +451,11 @@ spec:
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the survey response rate fell to {{ $value | printf "%.2g" | humanizePercentage }}, which is less than 50% of its earlier value.'
         # Fires if hardly any CSAT ratings have arrived, unless another incident explains it.
         - alert: BotEventsMissing
-          expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="ratings"})[6h:1m]) >= 1
+          expr: |-
+            (
+              max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="ratings"})
+              or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="ratings"})[6h:1m])
+            ) >= 1
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -531,7 +571,11 @@ spec:
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 days or more, although it got messages on {{ $value }} of the same weekdays a week earlier.'
         # Fires if the bot gets less than about 15% of its usual user messages.
         - alert: BotTrafficStopped
-          expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="user_messages"})[6h:1m]) >= 1
+          expr: |-
+            (
+              max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="user_messages"})
+              or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="user_messages"})[6h:1m])
+            ) >= 1
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -550,7 +594,11 @@ spec:
         # Fires if the LLM error rate is higher than usual.
         # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotModelErrorsHigh
-          expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})[6h:1m]) >= 1
+          expr: |-
+            (
+              max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})
+              or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})[6h:1m])
+            ) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -612,7 +660,11 @@ spec:
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: LLM calls cost {{ $value | printf "%.2f" }} {{ $labels.currency }} in the last day, more than 2 times the usual cost.'
         # Fires if hardly any LLM calls have been reported, unless another incident explains it.
         - alert: BotEventsMissing
-          expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_calls"})[6h:1m]) >= 1
+          expr: |-
+            (
+              max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_calls"})
+              or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_calls"})[6h:1m])
+            ) >= 1
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -630,7 +682,11 @@ spec:
         # Fires if the tool error rate is higher than usual.
         # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotToolErrorsHigh
-          expr: last_over_time(max by (cluster, namespace, job, bot, channel, tool, worsened) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})[6h:1m]) >= 1
+          expr: |-
+            (
+              max by (cluster, namespace, job, bot, channel, tool, worsened) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})
+              or last_over_time(max by (cluster, namespace, job, bot, channel, tool, worsened) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})[6h:1m])
+            ) >= 1
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -696,11 +752,17 @@ spec:
         # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotEvaluationScoreDropped
           expr: |-
-            last_over_time(
+            (
               max by (cluster, namespace, job, bot, channel, evaluator, worsened) (
                 bot_incident_worsening_deviation{kpi="evaluation_score"}
                 or bot_baseline_deviation{kpi="evaluation_score"}
-              )[6h:1m]
+              )
+              or last_over_time(
+                max by (cluster, namespace, job, bot, channel, evaluator, worsened) (
+                  bot_incident_worsening_deviation{kpi="evaluation_score"}
+                  or bot_baseline_deviation{kpi="evaluation_score"}
+                )[6h:1m]
+              )
             ) >= 1
           keep_firing_for: 10m
           labels:
@@ -746,6 +808,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsAllRejected.md
             summary: 'Job {{ $labels.job }}: the exporter rejected all {{ $value | printf "%.0f" }} messages in the last 10 minutes, so no events are being counted.'
         # Fires if the rejection rate in the last 30m is above 10%.
+        # The last part finds rare messages of unknown type, and leaves out bursts.
         - alert: BotEventsRejectedHigh
           expr: |-
             (sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])) >= 10)
@@ -755,6 +818,10 @@ spec:
               or sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
               > on (cluster, namespace, job) group_left () 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[30m]))
             ) > 0.1
+            or sgn(
+              sum_over_time(clamp_max(sum by (cluster, namespace, job) (increase(bot_events_rejected_total{kind=""}[30m])) < 10, 2)[12h:30m]) >= 10
+              > 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[12h]))
+            )
           for: 5m
           labels:
             module: exporter
@@ -762,9 +829,9 @@ spec:
             window: 30m
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&var-smoothing=30m&to=now
-            description: 'In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+            description: '{{ if index $labels "kind" }}In the last 30 minutes{{ else }}Recently{{ end }}, {{ $value | printf "%.2g" | humanizePercentage }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
-            summary: 'Job {{ $labels.job }}, {{ with index $labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes (threshold 10%).'
+            summary: 'Job {{ $labels.job }}, {{ with index $labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was {{ $value | printf "%.2g" | humanizePercentage }}{{ if index $labels "kind" }} in the last 30 minutes{{ end }} (threshold 10%).'
         # Fires if the number of messages lost in the last 1h is above 100.
         - alert: BotEventsLost
           expr: sum by (cluster, namespace, job) (increase(bot_events_lost_total[1h])) > 100

@@ -31,7 +31,13 @@ var exporterScenarios = []scenario{
 		},
 		condition: func(h randomHistory) bool {
 			rejected := h.increase(30*minute, "rejected")
-			return rejected >= 10 && rejected > 0.001*h.increase(30*minute, "valid")
+			var rare float64
+			for _, count := range h.increases(30*minute, "rejected", 12*hour, 30*minute) {
+				if count < 10 {
+					rare += min(count, 2)
+				}
+			}
+			return rejected >= 10 && rejected > 0.001*h.increase(30*minute, "valid") || rare >= 10 && rare > 0.001*h.increase(12*hour, "valid")
 		},
 	},
 	{

@@ -78,7 +78,11 @@ groups:
       # Fires if the fallback rate is higher than usual, unless LLM errors explain it.
       # The gauges stay at 1 or more until a recovery, or for 3 weeks.
       - alert: BotFallbackRateHigh
-        expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="fallback"} or bot_baseline_deviation{kpi="fallback"})[6h:1m]) >= 1
+        expr: |-
+          (
+            max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="fallback"} or bot_baseline_deviation{kpi="fallback"})
+            or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="fallback"} or bot_baseline_deviation{kpi="fallback"})[6h:1m])
+          ) >= 1
         keep_firing_for: 10m
         labels:
           baseline: learned
@@ -115,7 +119,11 @@ groups:
       # Fires if the abandonment rate is higher than usual, unless LLM errors explain it.
       # The gauges stay at 1 or more until a recovery, or for 3 weeks.
       - alert: BotChatsAbandoned
-        expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="abandonment"} or bot_baseline_deviation{kpi="abandonment"})[6h:1m]) >= 1
+        expr: |-
+          (
+            max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="abandonment"} or bot_baseline_deviation{kpi="abandonment"})
+            or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="abandonment"} or bot_baseline_deviation{kpi="abandonment"})[6h:1m])
+          ) >= 1
         keep_firing_for: 10m
         labels:
           baseline: learned

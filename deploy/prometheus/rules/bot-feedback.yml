@@ -7,11 +7,17 @@ groups:
       # The gauges stay at 1 or more until a recovery, or for 3 weeks.
       - alert: BotNegativeFeedbackHigh
         expr: |-
-          last_over_time(
+          (
             max by (cluster, namespace, job, bot, channel, worsened) (
               bot_incident_worsening_deviation{kpi="negative_feedback"}
               or bot_baseline_deviation{kpi="negative_feedback"}
-            )[6h:1m]
+            )
+            or last_over_time(
+              max by (cluster, namespace, job, bot, channel, worsened) (
+                bot_incident_worsening_deviation{kpi="negative_feedback"}
+                or bot_baseline_deviation{kpi="negative_feedback"}
+              )[6h:1m]
+            )
           ) >= 1
         keep_firing_for: 10m
         labels:

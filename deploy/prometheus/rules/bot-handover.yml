@@ -7,11 +7,17 @@ groups:
       # The gauges stay at 1 or more until a recovery, or for 3 weeks.
       - alert: BotHandoverRateHigh
         expr: |-
-          last_over_time(
+          (
             max by (cluster, namespace, job, bot, channel, worsened) (
               bot_incident_worsening_deviation{kpi="handover"}
               or bot_baseline_deviation{kpi="handover",direction="up"}
-            )[6h:1m]
+            )
+            or last_over_time(
+              max by (cluster, namespace, job, bot, channel, worsened) (
+                bot_incident_worsening_deviation{kpi="handover"}
+                or bot_baseline_deviation{kpi="handover",direction="up"}
+              )[6h:1m]
+            )
           ) >= 1
         keep_firing_for: 10m
         labels:
@@ -51,7 +57,11 @@ groups:
       # Fires if handovers have almost stopped, unless LLM errors explain it.
       # The gauge reaches 1 when the rate is clearly below a tenth of its usual value, and stays there until handovers return.
       - alert: BotHandoverFell
-        expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})[6h:1m]) >= 1
+        expr: |-
+          (
+            max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})
+            or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})[6h:1m])
+          ) >= 1
         keep_firing_for: 10m
         labels:
           baseline: learned
@@ -118,7 +128,11 @@ groups:
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the missed handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day (threshold 50%).'
       # Fires if hardly any handovers have been accepted, unless another incident explains it.
       - alert: BotEventsMissing
-        expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})[6h:1m]) >= 1
+        expr: |-
+          (
+            max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})
+            or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})[6h:1m])
+          ) >= 1
         for: 15m
         keep_firing_for: 10m
         labels:

@@ -6,7 +6,11 @@ groups:
       # Fires if the LLM error rate is higher than usual.
       # The gauges stay at 1 or more until a recovery, or for 3 weeks.
       - alert: BotModelErrorsHigh
-        expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})[6h:1m]) >= 1
+        expr: |-
+          (
+            max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})
+            or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})[6h:1m])
+          ) >= 1
         keep_firing_for: 10m
         labels:
           baseline: learned
@@ -68,7 +72,11 @@ groups:
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: LLM calls cost {{ $value | printf "%.2f" }} {{ $labels.currency }} in the last day, more than 2 times the usual cost.'
       # Fires if hardly any LLM calls have been reported, unless another incident explains it.
       - alert: BotEventsMissing
-        expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_calls"})[6h:1m]) >= 1
+        expr: |-
+          (
+            max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_calls"})
+            or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_calls"})[6h:1m])
+          ) >= 1
         for: 15m
         keep_firing_for: 10m
         labels:

@@ -32,11 +32,17 @@ groups:
       # The gauges stay at 1 or more until a recovery, or for 3 weeks.
       - alert: BotEvaluationScoreDropped
         expr: |-
-          last_over_time(
+          (
             max by (cluster, namespace, job, bot, channel, evaluator, worsened) (
               bot_incident_worsening_deviation{kpi="evaluation_score"}
               or bot_baseline_deviation{kpi="evaluation_score"}
-            )[6h:1m]
+            )
+            or last_over_time(
+              max by (cluster, namespace, job, bot, channel, evaluator, worsened) (
+                bot_incident_worsening_deviation{kpi="evaluation_score"}
+                or bot_baseline_deviation{kpi="evaluation_score"}
+              )[6h:1m]
+            )
           ) >= 1
         keep_firing_for: 10m
         labels:

@@ -34,7 +34,11 @@ groups:
       # Fires if the average CSAT rating is lower than usual, unless LLM errors explain it.
       # The gauges stay at 1 or more until a recovery, or for 3 weeks.
       - alert: BotCSATDropped
-        expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="csat"} or bot_baseline_deviation{kpi="csat"})[6h:1m]) >= 1
+        expr: |-
+          (
+            max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="csat"} or bot_baseline_deviation{kpi="csat"})
+            or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="csat"} or bot_baseline_deviation{kpi="csat"})[6h:1m])
+          ) >= 1
         keep_firing_for: 10m
         labels:
           baseline: learned
@@ -66,7 +70,11 @@ groups:
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the survey response rate fell to {{ $value | printf "%.2g" | humanizePercentage }}, which is less than 50% of its earlier value.'
       # Fires if hardly any CSAT ratings have arrived, unless another incident explains it.
       - alert: BotEventsMissing
-        expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="ratings"})[6h:1m]) >= 1
+        expr: |-
+          (
+            max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="ratings"})
+            or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="ratings"})[6h:1m])
+          ) >= 1
         for: 15m
         keep_firing_for: 10m
         labels:

@@ -6,7 +6,11 @@ groups:
       # Fires if a segment's escalation or abandonment rate is higher than usual, unless another incident explains it.
       # The gauges stay at 1 or more until a recovery, or for 3 weeks.
       - alert: BotSegmentUnhealthy
-        expr: last_over_time(max by (cluster, namespace, job, bot, channel, segment, outcome, worsened) (bot_incident_worsening_deviation{kpi="segment_outcome"} or bot_baseline_deviation{kpi="segment_outcome"})[6h:1m]) >= 1
+        expr: |-
+          (
+            max by (cluster, namespace, job, bot, channel, segment, outcome, worsened) (bot_incident_worsening_deviation{kpi="segment_outcome"} or bot_baseline_deviation{kpi="segment_outcome"})
+            or last_over_time(max by (cluster, namespace, job, bot, channel, segment, outcome, worsened) (bot_incident_worsening_deviation{kpi="segment_outcome"} or bot_baseline_deviation{kpi="segment_outcome"})[6h:1m])
+          ) >= 1
         keep_firing_for: 10m
         labels:
           baseline: learned

@@ -34,6 +34,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsAllRejected.md
           summary: 'Job {{ $labels.job }}: the exporter rejected all {{ $value | printf "%.0f" }} messages in the last 10 minutes, so no events are being counted.'
       # Fires if the rejection rate in the last 30m is above 10%.
+      # The last part finds rare messages of unknown type, and leaves out bursts.
       - alert: BotEventsRejectedHigh
         expr: |-
           (sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])) >= 10)
@@ -43,6 +44,10 @@ groups:
             or sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
             > on (cluster, namespace, job) group_left () 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[30m]))
           ) > 0.1
+          or sgn(
+            sum_over_time(clamp_max(sum by (cluster, namespace, job) (increase(bot_events_rejected_total{kind=""}[30m])) < 10, 2)[12h:30m]) >= 10
+            > 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[12h]))
+          )
         for: 5m
         labels:
           module: exporter
@@ -50,9 +55,9 @@ groups:
           window: 30m
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&var-smoothing=30m&to=now
-          description: 'In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+          description: '{{ if index $labels "kind" }}In the last 30 minutes{{ else }}Recently{{ end }}, {{ $value | printf "%.2g" | humanizePercentage }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
-          summary: 'Job {{ $labels.job }}, {{ with index $labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes (threshold 10%).'
+          summary: 'Job {{ $labels.job }}, {{ with index $labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was {{ $value | printf "%.2g" | humanizePercentage }}{{ if index $labels "kind" }} in the last 30 minutes{{ end }} (threshold 10%).'
       # Fires if the number of messages lost in the last 1h is above 100.
       - alert: BotEventsLost
         expr: sum by (cluster, namespace, job) (increase(bot_events_lost_total[1h])) > 100

@@ -6,7 +6,11 @@ groups:
       # Fires if the tool error rate is higher than usual.
       # The gauges stay at 1 or more until a recovery, or for 3 weeks.
       - alert: BotToolErrorsHigh
-        expr: last_over_time(max by (cluster, namespace, job, bot, channel, tool, worsened) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})[6h:1m]) >= 1
+        expr: |-
+          (
+            max by (cluster, namespace, job, bot, channel, tool, worsened) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})
+            or last_over_time(max by (cluster, namespace, job, bot, channel, tool, worsened) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})[6h:1m])
+          ) >= 1
         keep_firing_for: 10m
         labels:
           baseline: learned

@@ -104,7 +104,11 @@ groups:
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 days or more, although it got messages on {{ $value }} of the same weekdays a week earlier.'
       # Fires if the bot gets less than about 15% of its usual user messages.
       - alert: BotTrafficStopped
-        expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="user_messages"})[6h:1m]) >= 1
+        expr: |-
+          (
+            max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="user_messages"})
+            or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="user_messages"})[6h:1m])
+          ) >= 1
         for: 15m
         keep_firing_for: 10m
         labels:

@@ -20,8 +20,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="handover"}
-                or bot_baseline_deviation{kpi="handover",direction="up"})[6h:1m]) >= 1
+                (max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="handover"}
+                or bot_baseline_deviation{kpi="handover",direction="up"})
+                or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="handover"}
+                or bot_baseline_deviation{kpi="handover",direction="up"})[6h:1m])) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -159,7 +161,9 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})[6h:1m]) >= 1
+              expr: |-
+                (max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})
+                or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})[6h:1m])) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -435,7 +439,9 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})[6h:1m]) >= 1
+              expr: |-
+                (max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})
+                or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})[6h:1m])) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -789,7 +795,9 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="fallback"} or bot_baseline_deviation{kpi="fallback"})[6h:1m]) >= 1
+              expr: |-
+                (max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="fallback"} or bot_baseline_deviation{kpi="fallback"})
+                or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="fallback"} or bot_baseline_deviation{kpi="fallback"})[6h:1m])) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -927,7 +935,9 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="abandonment"} or bot_baseline_deviation{kpi="abandonment"})[6h:1m]) >= 1
+              expr: |-
+                (max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="abandonment"} or bot_baseline_deviation{kpi="abandonment"})
+                or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="abandonment"} or bot_baseline_deviation{kpi="abandonment"})[6h:1m])) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1070,7 +1080,9 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: last_over_time(max by (cluster, namespace, job, bot, channel, segment, outcome, worsened) (bot_incident_worsening_deviation{kpi="segment_outcome"} or bot_baseline_deviation{kpi="segment_outcome"})[6h:1m]) >= 1
+              expr: |-
+                (max by (cluster, namespace, job, bot, channel, segment, outcome, worsened) (bot_incident_worsening_deviation{kpi="segment_outcome"} or bot_baseline_deviation{kpi="segment_outcome"})
+                or last_over_time(max by (cluster, namespace, job, bot, channel, segment, outcome, worsened) (bot_incident_worsening_deviation{kpi="segment_outcome"} or bot_baseline_deviation{kpi="segment_outcome"})[6h:1m])) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1142,8 +1154,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="negative_feedback"}
-                or bot_baseline_deviation{kpi="negative_feedback"})[6h:1m]) >= 1
+                (max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="negative_feedback"}
+                or bot_baseline_deviation{kpi="negative_feedback"})
+                or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="negative_feedback"}
+                or bot_baseline_deviation{kpi="negative_feedback"})[6h:1m])) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1358,7 +1372,9 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="csat"} or bot_baseline_deviation{kpi="csat"})[6h:1m]) >= 1
+              expr: |-
+                (max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="csat"} or bot_baseline_deviation{kpi="csat"})
+                or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="csat"} or bot_baseline_deviation{kpi="csat"})[6h:1m])) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1495,7 +1511,9 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="ratings"})[6h:1m]) >= 1
+              expr: |-
+                (max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="ratings"})
+                or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="ratings"})[6h:1m])) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1852,7 +1870,9 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="user_messages"})[6h:1m]) >= 1
+              expr: |-
+                (max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="user_messages"})
+                or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="user_messages"})[6h:1m])) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1924,7 +1944,9 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})[6h:1m]) >= 1
+              expr: |-
+                (max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})
+                or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})[6h:1m])) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2136,7 +2158,9 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_calls"})[6h:1m]) >= 1
+              expr: |-
+                (max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_calls"})
+                or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_calls"})[6h:1m])) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2207,7 +2231,9 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: last_over_time(max by (cluster, namespace, job, bot, channel, tool, worsened) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})[6h:1m]) >= 1
+              expr: |-
+                (max by (cluster, namespace, job, bot, channel, tool, worsened) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})
+                or last_over_time(max by (cluster, namespace, job, bot, channel, tool, worsened) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})[6h:1m])) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2424,8 +2450,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                last_over_time(max by (cluster, namespace, job, bot, channel, evaluator, worsened) (bot_incident_worsening_deviation{kpi="evaluation_score"}
-                or bot_baseline_deviation{kpi="evaluation_score"})[6h:1m]) >= 1
+                (max by (cluster, namespace, job, bot, channel, evaluator, worsened) (bot_incident_worsening_deviation{kpi="evaluation_score"}
+                or bot_baseline_deviation{kpi="evaluation_score"})
+                or last_over_time(max by (cluster, namespace, job, bot, channel, evaluator, worsened) (bot_incident_worsening_deviation{kpi="evaluation_score"}
+                or bot_baseline_deviation{kpi="evaluation_score"})[6h:1m])) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2636,6 +2664,8 @@ groups:
                 + sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
                 or sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
                 > on (cluster, namespace, job) group_left () 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[30m]))) > 0.1
+                or sgn(sum_over_time(clamp_max(sum by (cluster, namespace, job) (increase(bot_events_rejected_total{kind=""}[30m])) < 10, 2)[12h:30m]) >= 10
+                > 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[12h])))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2679,9 +2709,9 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "8"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
+          description: '{{ if index .Labels "kind" }}In the last 30 minutes{{ else }}Recently{{ end }}, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
-          summary: 'Job {{ .Labels.job }}, {{ with index .Labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 30 minutes (threshold 10%).'
+          summary: 'Job {{ .Labels.job }}, {{ with index .Labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}{{ if index .Labels "kind" }} in the last 30 minutes{{ end }} (threshold 10%).'
         labels:
           module: exporter
           severity: warning
