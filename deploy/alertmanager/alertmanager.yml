@@ -51,20 +51,21 @@ route:
               group_by: [module, cluster, namespace, job, bot]
     - receiver: assistant   # the bot team's critical alerts, which also went to the pager
 
-# One notification can cover several alerts, so its subject or title says what has changed. Each integration has a copy of that
-# template, so that this file needs no other files. The templates use these variables:
+# One notification can cover several alerts. Its title names an alert that has ended, then the newest firing alert, and then the
+# other firing alerts, because an inhibited alert can join long after its start:
 #
-#   $alert   The alert that started last. The title names other alerts too, because an inhibited alert notifies after its start.
-#   $ended   A resolved alert, unless another rule of the same alert has replaced it.
-#   $reason  The first word of .NotificationReason. It is read with printf, because versions before 0.32 lack that field.
-#   $now     The end of the period in the alert's "why" command. Without $reason, it shows whether the alert is old.
-#   $news    Whether an alert has joined the group. Without $reason, it must have started shortly before $ended resolved.
+#   Partly resolved: BotCSATDropped app | 2 firing: SUMMARY OF THE NEWEST ALERT + BotCSATDropped web
+#
+# The rules of one alert differ only in the labels in $rule. A problem is not over while another of those rules fires for it.
+# Each integration has its own copy of the templates, so that this file needs no other files.
 receivers:
   - name: pager
     # pagerduty_configs:
     #   - routing_key_file: /etc/alertmanager/pagerduty
     #     severity: critical
-    #     description: '{{ range or .Alerts.Firing .Alerts }}{{ .Annotations.summary }} {{ end }}{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.description }}'
+    #     description: |-
+    #       {{- range or .Alerts.Firing .Alerts }}{{ .Annotations.summary }} {{ end }}
+    #       {{- (index (or .Alerts.Firing .Alerts) 0).Annotations.description }}
     #     links:
     #       - {text: What to do, href: '{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.runbook_url }}'}
     #       - {text: Dashboard, href: '{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.dashboard_url }}'}
@@ -77,158 +78,147 @@ receivers:
     #     send_resolved: true
     #     headers:
     #       Subject: |-
-    #         {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
-    #         {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
+    #         {{- $newest := index (or .Alerts.Firing .Alerts) 0 }}
+    #         {{- range .Alerts.Firing }}{{ if .StartsAt.After $newest.StartsAt }}{{ $newest = . }}{{ end }}{{ end }}
     #         {{- $ended := false }}
-    #         {{- range $old := .Alerts.Resolved }}
-    #           {{- $replaced := false }}{{ $rule := stringSlice "baseline" "window" "severity" }}
-    #           {{- range $.Alerts.Firing }}{{ if eq (print (.Labels.Remove $rule)) (print ($old.Labels.Remove $rule)) }}{{ $replaced = true }}{{ end }}{{ end }}
-    #           {{- if not $replaced }}{{ $ended = or $ended . }}{{ end }}
+    #         {{- $rule := stringSlice "baseline" "window" "severity" }}
+    #         {{- range .Alerts.Resolved }}
+    #           {{- $problem := print (.Labels.Remove $rule) }}
+    #           {{- $over := true }}
+    #           {{- range $.Alerts.Firing }}{{ if eq $problem (print (.Labels.Remove $rule)) }}{{ $over = false }}{{ end }}{{ end }}
+    #           {{- if $over }}{{ $ended = or $ended .Labels }}{{ end }}
     #         {{- end }}
-    #         {{- $reason := printf "%#v" . | reReplaceAll `^.*NotificationReason:"([a-z]+) .*|.*` "$1" }}
-    #         {{- $now := $alert.Annotations.description | reReplaceAll `(?s)^.* --to=(\S+).*|.*` "$1" }}
-    #         {{- $news := eq $reason "first" "new" }}
-    #         {{- if and $ended .Alerts.Firing }}{{ if or (not $reason) (and $news $ended.Labels.worsened) }}
-    #           {{- $news = and ($alert.StartsAt.After $ended.StartsAt) (lt ($ended.EndsAt.Sub $alert.StartsAt).Hours 2.0) }}
-    #         {{- end }}{{ end }}
-    #         {{- $summary := $alert.Annotations.summary }}{{ $separator := " Also firing: " }}
-    #         {{- if and $ended (not $news) }}
-    #           {{- $alert = $ended }}{{ $summary = reReplaceAll "much worse now: " "" $ended.Annotations.summary }}{{ $separator = " Still firing: " }}
-    #           {{- if $ended.Labels.worsened }}No longer much worse: {{ else if .Alerts.Firing }}Partly resolved: {{ else }}Resolved: {{ end }}
-    #         {{- else if $ended }}{{ len .Alerts.Firing }} firing, {{ len .Alerts.Resolved }} resolved:{{ " " }}
-    #         {{- else if eq $reason "repeat" "some" }}Still firing:{{ " " }}
-    #         {{- else if and (not $reason) (gt $now (($alert.StartsAt.UTC.AddDate 0 0 1).Format "2006-01-02T15:04")) }}Firing for over a day:{{ " " }}
-    #         {{- else if gt (len .Alerts.Firing) 1 }}{{ len .Alerts.Firing }} firing: {{ end }}
-    #         {{- range $i, $other := .Alerts.Firing }}{{ if and (lt $i 4) (ne .Fingerprint $alert.Fingerprint) }}
-    #           {{- $summary = print $summary $separator .Labels.alertname (and .Labels.channel " on ") .Labels.channel }}{{ $separator = ", " }}
-    #         {{- end }}{{ end }}
-    #         {{- $summary }}{{ if gt (len .Alerts.Firing) 4 }}, ...{{ end }}
+    #         {{- $title := $newest.Annotations.summary }}
+    #         {{- range or .Alerts.Firing .Alerts }}
+    #           {{- $name := print .Labels.alertname " " (or .Labels.segment .Labels.tool .Labels.channel) }}
+    #           {{- if ne .Fingerprint $newest.Fingerprint }}{{ $title = print $title " + " $name }}{{ end }}
+    #         {{- end }}
+    #         {{- if not .Alerts.Firing }}{{ $title = print "Was: " $title }}
+    #         {{- else if gt (len .Alerts) 1 }}{{ $title = print (len .Alerts.Firing) " firing: " $title }}{{ end }}
+    #         {{- with $ended }}
+    #           {{- $title = print .alertname " " (or .segment .tool .channel) " | " $title }}
+    #           {{- if .worsened }}No longer much worse: {{ else if $.Alerts.Firing }}Partly resolved: {{ else }}Resolved: {{ end }}
+    #         {{- end }}
+    #         {{- printf "%.400s" $title }}
     #     html: |-
-    #       {{- define "details" }}
-    #         {{- with .Annotations.description }}<br>{{ . }}{{ end }}
+    #       {{- define "alert" }}
+    #         {{- if eq .Status "firing" }}Firing: {{ else if .Labels.worsened }}No longer much worse. Was: {{ else }}Resolved: {{ end }}
+    #         {{- .Annotations.summary }}<br>{{ .Annotations.description }}
     #         {{- with .Annotations.runbook_url }}<br><a href="{{ . }}">What to do</a>{{ end }}
     #         {{- with .Annotations.dashboard_url }} | <a href="{{ . }}">Dashboard</a>{{ end }}
     #       {{- end }}
-    #       {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
-    #       {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
-    #       {{- range $old := .Alerts.Resolved }}
-    #         {{- $replaced := false }}{{ $rule := stringSlice "baseline" "window" "severity" }}
-    #         {{- range $.Alerts.Firing }}{{ if eq (print (.Labels.Remove $rule)) (print ($old.Labels.Remove $rule)) }}{{ $replaced = true }}{{ end }}{{ end }}
-    #         {{- if not $replaced }}<p>{{ if .Labels.worsened }}No longer much worse{{ else }}Resolved{{ end }}: {{ reReplaceAll "much worse now: " "" .Annotations.summary }}{{ template "details" . }}</p>{{ end }}
+    #       {{- $rule := stringSlice "baseline" "window" "severity" }}
+    #       {{- range .Alerts.Resolved }}
+    #         {{- $problem := print (.Labels.Remove $rule) }}
+    #         {{- $over := true }}
+    #         {{- range $.Alerts.Firing }}{{ if eq $problem (print (.Labels.Remove $rule)) }}{{ $over = false }}{{ end }}{{ end }}
+    #         {{- if $over }}<p>{{ template "alert" . }}</p>{{ end }}
     #       {{- end }}
-    #       {{- if .Alerts.Firing }}<p>Firing: {{ $alert.Annotations.summary }}{{ template "details" $alert }}</p>{{ end }}
-    #       {{- range .Alerts.Firing }}{{ if ne .Fingerprint $alert.Fingerprint }}<p>Firing: {{ .Annotations.summary }}{{ template "details" . }}</p>{{ end }}{{ end }}
+    #       {{- range .Alerts.Firing }}<p>{{ template "alert" . }}</p>{{ end }}
     # slack_configs: &slack
     #   - api_url_file: /etc/alertmanager/slack
     #     channel: "#assistant"
     #     send_resolved: true
     #     # The title and the text escape &, < and >. Otherwise, a segment named <!channel> would notify everyone in the channel.
     #     title: &headline |-
-    #       {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
-    #       {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
+    #       {{- $newest := index (or .Alerts.Firing .Alerts) 0 }}
+    #       {{- range .Alerts.Firing }}{{ if .StartsAt.After $newest.StartsAt }}{{ $newest = . }}{{ end }}{{ end }}
     #       {{- $ended := false }}
-    #       {{- range $old := .Alerts.Resolved }}
-    #         {{- $replaced := false }}{{ $rule := stringSlice "baseline" "window" "severity" }}
-    #         {{- range $.Alerts.Firing }}{{ if eq (print (.Labels.Remove $rule)) (print ($old.Labels.Remove $rule)) }}{{ $replaced = true }}{{ end }}{{ end }}
-    #         {{- if not $replaced }}{{ $ended = or $ended . }}{{ end }}
+    #       {{- $rule := stringSlice "baseline" "window" "severity" }}
+    #       {{- range .Alerts.Resolved }}
+    #         {{- $problem := print (.Labels.Remove $rule) }}
+    #         {{- $over := true }}
+    #         {{- range $.Alerts.Firing }}{{ if eq $problem (print (.Labels.Remove $rule)) }}{{ $over = false }}{{ end }}{{ end }}
+    #         {{- if $over }}{{ $ended = or $ended .Labels }}{{ end }}
     #       {{- end }}
-    #       {{- $reason := printf "%#v" . | reReplaceAll `^.*NotificationReason:"([a-z]+) .*|.*` "$1" }}
-    #       {{- $now := $alert.Annotations.description | reReplaceAll `(?s)^.* --to=(\S+).*|.*` "$1" }}
-    #       {{- $news := eq $reason "first" "new" }}
-    #       {{- if and $ended .Alerts.Firing }}{{ if or (not $reason) (and $news $ended.Labels.worsened) }}
-    #         {{- $news = and ($alert.StartsAt.After $ended.StartsAt) (lt ($ended.EndsAt.Sub $alert.StartsAt).Hours 2.0) }}
-    #       {{- end }}{{ end }}
-    #       {{- $summary := $alert.Annotations.summary }}{{ $separator := " Also firing: " }}
-    #       {{- if and $ended (not $news) }}
-    #         {{- $alert = $ended }}{{ $summary = reReplaceAll "much worse now: " "" $ended.Annotations.summary }}{{ $separator = " Still firing: " }}
-    #         {{- if $ended.Labels.worsened }}No longer much worse: {{ else if .Alerts.Firing }}Partly resolved: {{ else }}Resolved: {{ end }}
-    #       {{- else if $ended }}{{ len .Alerts.Firing }} firing, {{ len .Alerts.Resolved }} resolved:{{ " " }}
-    #       {{- else if eq $reason "repeat" "some" }}Still firing:{{ " " }}
-    #       {{- else if and (not $reason) (gt $now (($alert.StartsAt.UTC.AddDate 0 0 1).Format "2006-01-02T15:04")) }}Firing for over a day:{{ " " }}
-    #       {{- else if gt (len .Alerts.Firing) 1 }}{{ len .Alerts.Firing }} firing: {{ end }}
-    #       {{- range $i, $other := .Alerts.Firing }}{{ if and (lt $i 4) (ne .Fingerprint $alert.Fingerprint) }}
-    #         {{- $summary = print $summary $separator .Labels.alertname (and .Labels.channel " on ") .Labels.channel }}{{ $separator = ", " }}
-    #       {{- end }}{{ end }}
-    #       {{- $summary | reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" | reReplaceAll ">" "&gt;" }}{{ if gt (len .Alerts.Firing) 4 }}, ...{{ end }}
+    #       {{- $title := $newest.Annotations.summary }}
+    #       {{- range or .Alerts.Firing .Alerts }}
+    #         {{- $name := print .Labels.alertname " " (or .Labels.segment .Labels.tool .Labels.channel) }}
+    #         {{- if ne .Fingerprint $newest.Fingerprint }}{{ $title = print $title " + " $name }}{{ end }}
+    #       {{- end }}
+    #       {{- if not .Alerts.Firing }}{{ $title = print "Was: " $title }}
+    #       {{- else if gt (len .Alerts) 1 }}{{ $title = print (len .Alerts.Firing) " firing: " $title }}{{ end }}
+    #       {{- with $ended }}
+    #         {{- $title = print .alertname " " (or .segment .tool .channel) " | " $title }}
+    #         {{- if .worsened }}No longer much worse: {{ else if $.Alerts.Firing }}Partly resolved: {{ else }}Resolved: {{ end }}
+    #       {{- end }}
+    #       {{- printf "%.400s" $title | reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" | reReplaceAll ">" "&gt;" }}
     #     fallback: *headline   # shown in mobile push notifications
+    #     # The end of a worsening is blue instead of green, because the incident may continue.
     #     color: |-
-    #       {{- if eq .Status "resolved" }}good
-    #       {{- else if ne .CommonLabels.severity "warning" }}danger
-    #       {{- else if and .Alerts.Resolved (not (match `NotificationReason:"(first|new) ` (printf "%#v" .))) }}#439FE0
-    #       {{- else }}warning{{ end }}
+    #       {{- if .Alerts.Firing }}{{ if eq .CommonLabels.severity "warning" }}warning{{ else }}danger{{ end }}
+    #       {{- else if (index .Alerts 0).Labels.worsened }}#439FE0
+    #       {{- else }}good{{ end }}
     #     title_link: |-
-    #       {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
-    #       {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
-    #       {{- if not (and .Alerts.Firing .Alerts.Resolved) }}{{ $alert.Annotations.dashboard_url }}{{ end }}
+    #       {{- $newest := index (or .Alerts.Firing .Alerts) 0 }}
+    #       {{- range .Alerts.Firing }}{{ if .StartsAt.After $newest.StartsAt }}{{ $newest = . }}{{ end }}{{ end }}
+    #       {{- $newest.Annotations.dashboard_url }}
     #     text: |-
-    #       {{- define "escape" }}{{ . | reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" | reReplaceAll ">" "&gt;" }}{{ end }}
-    #       {{- define "links" }}{{ with .Annotations.runbook_url }} <{{ . }}|What to do>{{ end }}{{ with .Annotations.dashboard_url }} · <{{ . }}|Dashboard>{{ end }}{{ "\n" }}{{ end }}
-    #       {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
-    #       {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
-    #       {{- range $old := .Alerts.Resolved }}
-    #         {{- $replaced := false }}{{ $rule := stringSlice "baseline" "window" "severity" }}
-    #         {{- range $.Alerts.Firing }}{{ if eq (print (.Labels.Remove $rule)) (print ($old.Labels.Remove $rule)) }}{{ $replaced = true }}{{ end }}{{ end }}
-    #         {{- if not $replaced }}{{ if .Labels.worsened }}No longer much worse{{ else }}Resolved{{ end }}: {{ template "escape" (reReplaceAll "much worse now: " "" .Annotations.summary) }}
-    #           {{- if eq .Fingerprint $alert.Fingerprint }} {{ template "escape" .Annotations.description }}{{ end }}{{ template "links" . }}{{ end }}
+    #       {{- define "alert" }}
+    #         {{- if eq .Status "firing" }}Firing: {{ else if .Labels.worsened }}No longer much worse. Was: {{ else }}Resolved: {{ end }}
+    #         {{- $text := print .Annotations.summary " " .Annotations.description }}
+    #         {{- $text | reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" | reReplaceAll ">" "&gt;" }}
+    #         {{- with .Annotations.runbook_url }} <{{ . }}|What to do>{{ end }}
+    #         {{- with .Annotations.dashboard_url }} · <{{ . }}|Dashboard>{{ end }}
     #       {{- end }}
-    #       {{- if .Alerts.Firing }}
-    #         {{- if gt (len .Alerts) 1 }}Firing: {{ template "escape" $alert.Annotations.summary }} {{ end }}
-    #         {{- template "escape" $alert.Annotations.description }}{{ template "links" $alert }}
+    #       {{- $rule := stringSlice "baseline" "window" "severity" }}
+    #       {{- range .Alerts.Resolved }}
+    #         {{- $problem := print (.Labels.Remove $rule) }}
+    #         {{- $over := true }}
+    #         {{- range $.Alerts.Firing }}{{ if eq $problem (print (.Labels.Remove $rule)) }}{{ $over = false }}{{ end }}{{ end }}
+    #         {{- if $over }}{{ template "alert" . }}{{ "\n" }}{{ end }}
     #       {{- end }}
-    #       {{- range .Alerts.Firing }}{{ if ne .Fingerprint $alert.Fingerprint }}Firing: {{ template "escape" .Annotations.summary }}
-    #         {{- if lt (len $.Alerts) 10 }} {{ template "escape" .Annotations.description }}{{ end }}{{ template "links" . }}
-    #       {{- end }}{{ end }}
+    #       {{- range .Alerts.Firing }}{{ template "alert" . }}{{ "\n" }}{{ end }}
     # msteamsv2_configs: &teams
     #   - webhook_url_file: /etc/alertmanager/teams
     #     send_resolved: true
     #     # The title and the text escape Markdown. Otherwise, a segment named [Sign in](https://example.org) would become a link.
     #     # Teams shows all titles of firing alerts in red, so an emoji indicates the severity.
     #     title: |-
-    #       {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
-    #       {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
+    #       {{- $newest := index (or .Alerts.Firing .Alerts) 0 }}
+    #       {{- range .Alerts.Firing }}{{ if .StartsAt.After $newest.StartsAt }}{{ $newest = . }}{{ end }}{{ end }}
     #       {{- $ended := false }}
-    #       {{- range $old := .Alerts.Resolved }}
-    #         {{- $replaced := false }}{{ $rule := stringSlice "baseline" "window" "severity" }}
-    #         {{- range $.Alerts.Firing }}{{ if eq (print (.Labels.Remove $rule)) (print ($old.Labels.Remove $rule)) }}{{ $replaced = true }}{{ end }}{{ end }}
-    #         {{- if not $replaced }}{{ $ended = or $ended . }}{{ end }}
+    #       {{- $rule := stringSlice "baseline" "window" "severity" }}
+    #       {{- range .Alerts.Resolved }}
+    #         {{- $problem := print (.Labels.Remove $rule) }}
+    #         {{- $over := true }}
+    #         {{- range $.Alerts.Firing }}{{ if eq $problem (print (.Labels.Remove $rule)) }}{{ $over = false }}{{ end }}{{ end }}
+    #         {{- if $over }}{{ $ended = or $ended .Labels }}{{ end }}
     #       {{- end }}
-    #       {{- $reason := printf "%#v" . | reReplaceAll `^.*NotificationReason:"([a-z]+) .*|.*` "$1" }}
-    #       {{- $now := $alert.Annotations.description | reReplaceAll `(?s)^.* --to=(\S+).*|.*` "$1" }}
-    #       {{- $news := eq $reason "first" "new" }}
-    #       {{- if and $ended .Alerts.Firing }}{{ if or (not $reason) (and $news $ended.Labels.worsened) }}
-    #         {{- $news = and ($alert.StartsAt.After $ended.StartsAt) (lt ($ended.EndsAt.Sub $alert.StartsAt).Hours 2.0) }}
-    #       {{- end }}{{ end }}
-    #       {{- $summary := $alert.Annotations.summary }}{{ $separator := " Also firing: " }}
-    #       {{- if or $news (not $ended) }}{{ if eq $alert.Labels.severity "warning" }}🟡 {{ else }}🔴 {{ end }}{{ end }}
-    #       {{- if and $ended (not $news) }}
-    #         {{- $alert = $ended }}{{ $summary = reReplaceAll "much worse now: " "" $ended.Annotations.summary }}{{ $separator = " Still firing: " }}
-    #         {{- if $ended.Labels.worsened }}No longer much worse: {{ else if .Alerts.Firing }}Partly resolved: {{ else }}Resolved: {{ end }}
-    #       {{- else if $ended }}{{ len .Alerts.Firing }} firing, {{ len .Alerts.Resolved }} resolved:{{ " " }}
-    #       {{- else if eq $reason "repeat" "some" }}Still firing:{{ " " }}
-    #       {{- else if and (not $reason) (gt $now (($alert.StartsAt.UTC.AddDate 0 0 1).Format "2006-01-02T15:04")) }}Firing for over a day:{{ " " }}
-    #       {{- else if gt (len .Alerts.Firing) 1 }}{{ len .Alerts.Firing }} firing: {{ end }}
-    #       {{- range $i, $other := .Alerts.Firing }}{{ if and (lt $i 4) (ne .Fingerprint $alert.Fingerprint) }}
-    #         {{- $summary = print $summary $separator .Labels.alertname (and .Labels.channel " on ") .Labels.channel }}{{ $separator = ", " }}
-    #       {{- end }}{{ end }}
-    #       {{- $summary | reReplaceAll `[\\\x60*_~\[\]<>&]` `\$0` | reReplaceAll `\]\(` `]\(` }}{{ if gt (len .Alerts.Firing) 4 }}, ...{{ end }}
+    #       {{- $title := $newest.Annotations.summary }}
+    #       {{- range or .Alerts.Firing .Alerts }}
+    #         {{- $name := print .Labels.alertname " " (or .Labels.segment .Labels.tool .Labels.channel) }}
+    #         {{- if ne .Fingerprint $newest.Fingerprint }}{{ $title = print $title " + " $name }}{{ end }}
+    #       {{- end }}
+    #       {{- if not .Alerts.Firing }}{{ $title = print "Was: " $title }}
+    #       {{- else if gt (len .Alerts) 1 }}{{ $title = print (len .Alerts.Firing) " firing: " $title }}{{ end }}
+    #       {{- if .Alerts.Firing }}{{ if eq .CommonLabels.severity "warning" }}🟡 {{ else }}🔴 {{ end }}{{ end }}
+    #       {{- with $ended }}
+    #         {{- $title = print .alertname " " (or .segment .tool .channel) " | " $title }}
+    #         {{- if .worsened }}No longer much worse: {{ else if $.Alerts.Firing }}Partly resolved: {{ else }}Resolved: {{ end }}
+    #       {{- end }}
+    #       {{- printf "%.400s" $title | reReplaceAll `[\\\x60*_~\[\]<>&]` `\$0` | reReplaceAll `\]\(` `]\(` }}
     #     text: |-
     #       {{- define "escape" }}{{ . | reReplaceAll `[\\\x60*_~\[\]<>&]` `\$0` | reReplaceAll `\]\(` `]\(` }}{{ end }}
-    #       {{- define "links" }}{{ with .Annotations.runbook_url }} [What to do]({{ . }}){{ end }}{{ with .Annotations.dashboard_url }} · [Dashboard]({{ . }}){{ end }}{{ "\n\n" }}{{ end }}
-    #       {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
-    #       {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
-    #       {{- range $old := .Alerts.Resolved }}
-    #         {{- $replaced := false }}{{ $rule := stringSlice "baseline" "window" "severity" }}
-    #         {{- range $.Alerts.Firing }}{{ if eq (print (.Labels.Remove $rule)) (print ($old.Labels.Remove $rule)) }}{{ $replaced = true }}{{ end }}{{ end }}
-    #         {{- if not $replaced }}{{ if .Labels.worsened }}No longer much worse{{ else }}Resolved{{ end }}: {{ template "escape" (reReplaceAll "much worse now: " "" .Annotations.summary) }}
-    #           {{- if eq .Fingerprint $alert.Fingerprint }} {{ template "escape" .Annotations.description }}{{ end }}{{ template "links" . }}{{ end }}
+    #       {{- define "alert" }}
+    #         {{- if eq .Status "firing" }}Firing: {{ else if .Labels.worsened }}No longer much worse. Was: {{ else }}Resolved: {{ end }}
+    #         {{- template "escape" .Annotations.summary }}
+    #         {{- with .Annotations.runbook_url }} [What to do]({{ . }}){{ end }}
+    #         {{- with .Annotations.dashboard_url }} · [Dashboard]({{ . }}){{ end }}
+    #         {{- "\n\n" }}
     #       {{- end }}
-    #       {{- if .Alerts.Firing }}
-    #         {{- if gt (len .Alerts) 1 }}Firing: {{ template "escape" $alert.Annotations.summary }} {{ end }}
-    #         {{- template "escape" $alert.Annotations.description }}{{ template "links" $alert }}
+    #       {{- $rule := stringSlice "baseline" "window" "severity" }}
+    #       {{- range .Alerts.Resolved }}
+    #         {{- $problem := print (.Labels.Remove $rule) }}
+    #         {{- $over := true }}
+    #         {{- range $.Alerts.Firing }}{{ if eq $problem (print (.Labels.Remove $rule)) }}{{ $over = false }}{{ end }}{{ end }}
+    #         {{- if $over }}{{ template "alert" . }}{{ end }}
     #       {{- end }}
-    #       {{- range .Alerts.Firing }}{{ if ne .Fingerprint $alert.Fingerprint }}Firing: {{ template "escape" .Annotations.summary }}
-    #         {{- if lt (len $.Alerts) 10 }} {{ template "escape" .Annotations.description }}{{ end }}{{ template "links" . }}
-    #       {{- end }}{{ end }}
+    #       {{- range $i, $alert := .Alerts.Firing }}
+    #         {{- template "alert" $alert }}
+    #         {{- /* Teams rejects large messages. */}}
+    #         {{- if lt $i 20 }}{{ template "escape" .Annotations.description }}{{ "\n\n" }}{{ end }}
+    #       {{- end }}
     # webhook_configs: &webhook   # sends the alerts as JSON to any HTTP endpoint
     #   - url: http://localhost:5001/alerts
     #     send_resolved: true

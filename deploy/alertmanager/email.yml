@@ -18,47 +18,43 @@ receivers:
         send_resolved: true
         headers:
           Subject: |-
-            {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
-            {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
+            {{- $newest := index (or .Alerts.Firing .Alerts) 0 }}
+            {{- range .Alerts.Firing }}{{ if .StartsAt.After $newest.StartsAt }}{{ $newest = . }}{{ end }}{{ end }}
             {{- $ended := false }}
-            {{- range $old := .Alerts.Resolved }}
-              {{- $replaced := false }}{{ $rule := stringSlice "baseline" "window" "severity" }}
-              {{- range $.Alerts.Firing }}{{ if eq (print (.Labels.Remove $rule)) (print ($old.Labels.Remove $rule)) }}{{ $replaced = true }}{{ end }}{{ end }}
-              {{- if not $replaced }}{{ $ended = or $ended . }}{{ end }}
+            {{- $rule := stringSlice "baseline" "window" "severity" }}
+            {{- range .Alerts.Resolved }}
+              {{- $problem := print (.Labels.Remove $rule) }}
+              {{- $over := true }}
+              {{- range $.Alerts.Firing }}{{ if eq $problem (print (.Labels.Remove $rule)) }}{{ $over = false }}{{ end }}{{ end }}
+              {{- if $over }}{{ $ended = or $ended .Labels }}{{ end }}
             {{- end }}
-            {{- $reason := printf "%#v" . | reReplaceAll `^.*NotificationReason:"([a-z]+) .*|.*` "$1" }}
-            {{- $now := $alert.Annotations.description | reReplaceAll `(?s)^.* --to=(\S+).*|.*` "$1" }}
-            {{- $news := eq $reason "first" "new" }}
-            {{- if and $ended .Alerts.Firing }}{{ if or (not $reason) (and $news $ended.Labels.worsened) }}
-              {{- $news = and ($alert.StartsAt.After $ended.StartsAt) (lt ($ended.EndsAt.Sub $alert.StartsAt).Hours 2.0) }}
-            {{- end }}{{ end }}
-            {{- $summary := $alert.Annotations.summary }}{{ $separator := " Also firing: " }}
-            {{- if and $ended (not $news) }}
-              {{- $alert = $ended }}{{ $summary = reReplaceAll "much worse now: " "" $ended.Annotations.summary }}{{ $separator = " Still firing: " }}
-              {{- if $ended.Labels.worsened }}No longer much worse: {{ else if .Alerts.Firing }}Partly resolved: {{ else }}Resolved: {{ end }}
-            {{- else if $ended }}{{ len .Alerts.Firing }} firing, {{ len .Alerts.Resolved }} resolved:{{ " " }}
-            {{- else if eq $reason "repeat" "some" }}Still firing:{{ " " }}
-            {{- else if and (not $reason) (gt $now (($alert.StartsAt.UTC.AddDate 0 0 1).Format "2006-01-02T15:04")) }}Firing for over a day:{{ " " }}
-            {{- else if gt (len .Alerts.Firing) 1 }}{{ len .Alerts.Firing }} firing: {{ end }}
-            {{- range $i, $other := .Alerts.Firing }}{{ if and (lt $i 4) (ne .Fingerprint $alert.Fingerprint) }}
-              {{- $summary = print $summary $separator .Labels.alertname (and .Labels.channel " on ") .Labels.channel }}{{ $separator = ", " }}
-            {{- end }}{{ end }}
-            {{- $summary }}{{ if gt (len .Alerts.Firing) 4 }}, ...{{ end }}
+            {{- $title := $newest.Annotations.summary }}
+            {{- range or .Alerts.Firing .Alerts }}
+              {{- $name := print .Labels.alertname " " (or .Labels.segment .Labels.tool .Labels.channel) }}
+              {{- if ne .Fingerprint $newest.Fingerprint }}{{ $title = print $title " + " $name }}{{ end }}
+            {{- end }}
+            {{- if not .Alerts.Firing }}{{ $title = print "Was: " $title }}
+            {{- else if gt (len .Alerts) 1 }}{{ $title = print (len .Alerts.Firing) " firing: " $title }}{{ end }}
+            {{- with $ended }}
+              {{- $title = print .alertname " " (or .segment .tool .channel) " | " $title }}
+              {{- if .worsened }}No longer much worse: {{ else if $.Alerts.Firing }}Partly resolved: {{ else }}Resolved: {{ end }}
+            {{- end }}
+            {{- printf "%.400s" $title }}
         html: |-
-          {{- define "details" }}
-            {{- with .Annotations.description }}<br>{{ . }}{{ end }}
+          {{- define "alert" }}
+            {{- if eq .Status "firing" }}Firing: {{ else if .Labels.worsened }}No longer much worse. Was: {{ else }}Resolved: {{ end }}
+            {{- .Annotations.summary }}<br>{{ .Annotations.description }}
             {{- with .Annotations.runbook_url }}<br><a href="{{ . }}">What to do</a>{{ end }}
             {{- with .Annotations.dashboard_url }} | <a href="{{ . }}">Dashboard</a>{{ end }}
           {{- end }}
-          {{- $alert := index (or .Alerts.Firing .Alerts) 0 }}
-          {{- range .Alerts.Firing }}{{ if .StartsAt.After $alert.StartsAt }}{{ $alert = . }}{{ end }}{{ end }}
-          {{- range $old := .Alerts.Resolved }}
-            {{- $replaced := false }}{{ $rule := stringSlice "baseline" "window" "severity" }}
-            {{- range $.Alerts.Firing }}{{ if eq (print (.Labels.Remove $rule)) (print ($old.Labels.Remove $rule)) }}{{ $replaced = true }}{{ end }}{{ end }}
-            {{- if not $replaced }}<p>{{ if .Labels.worsened }}No longer much worse{{ else }}Resolved{{ end }}: {{ reReplaceAll "much worse now: " "" .Annotations.summary }}{{ template "details" . }}</p>{{ end }}
+          {{- $rule := stringSlice "baseline" "window" "severity" }}
+          {{- range .Alerts.Resolved }}
+            {{- $problem := print (.Labels.Remove $rule) }}
+            {{- $over := true }}
+            {{- range $.Alerts.Firing }}{{ if eq $problem (print (.Labels.Remove $rule)) }}{{ $over = false }}{{ end }}{{ end }}
+            {{- if $over }}<p>{{ template "alert" . }}</p>{{ end }}
           {{- end }}
-          {{- if .Alerts.Firing }}<p>Firing: {{ $alert.Annotations.summary }}{{ template "details" $alert }}</p>{{ end }}
-          {{- range .Alerts.Firing }}{{ if ne .Fingerprint $alert.Fingerprint }}<p>Firing: {{ .Annotations.summary }}{{ template "details" . }}</p>{{ end }}{{ end }}
+          {{- range .Alerts.Firing }}<p>{{ template "alert" . }}</p>{{ end }}
   - name: operations
     email_configs: *mail
   - name: pager

@@ -36,9 +36,9 @@ func (a postedAlert) json(now time.Time) string {
 		end = now
 	}
 	return fmt.Sprintf(`{"labels": {"alertname": %q, "channel": %q, "baseline": %q, "worsened": %q, "severity": %q},
-		"startsAt": %q, "endsAt": %q, "annotations": {"summary": %q, "description": "why %[1]s/%[2]s --to=%[9]s"}}`,
+		"startsAt": %q, "endsAt": %q, "annotations": {"summary": %q, "description": "why %[1]s/%[2]s"}}`,
 		a.name, a.channel, a.baseline, a.worsened, severity,
-		now.Add(-a.age).Format(time.RFC3339), end.Format(time.RFC3339), summary, now.Format(time.RFC3339))
+		now.Add(-a.age).Format(time.RFC3339), end.Format(time.RFC3339), summary)
 }
 
 // A headlineStep posts an alert, and describes the notification that follows.
@@ -55,29 +55,35 @@ func headlineStories() map[string][]headlineStep {
 	app := postedAlert{name: "BotHandoverRateHigh", channel: "app", baseline: "learned", age: 9 * time.Hour}
 	web := postedAlert{name: "BotHandoverRateHigh", channel: "web", baseline: "learned", age: 8 * time.Hour}
 	worse := postedAlert{name: "BotHandoverRateHigh", channel: "app", baseline: "learned", worsened: "once", age: time.Hour}
+	worseCSAT := csat
+	worseCSAT.worsened = "once"
 	return map[string][]headlineStep{
 		"related alerts": {
 			{csat, "BotCSATDropped/app.", "why BotCSATDropped/app"},
-			{feedback, "2 firing: BotNegativeFeedbackHigh/web. Also firing: BotCSATDropped on app", "why BotNegativeFeedbackHigh/web"},
-			{csat.resolved(), "Partly resolved: BotCSATDropped/app. Still firing: BotNegativeFeedbackHigh on web", "Resolved: BotCSATDropped/app."},
-			{feedback.resolved(), "Resolved: BotNegativeFeedbackHigh/web.", "why BotNegativeFeedbackHigh/web"},
+			{feedback, "2 firing: BotNegativeFeedbackHigh/web. + BotCSATDropped app", "why BotNegativeFeedbackHigh/web"},
+			{csat.resolved(), "Partly resolved: BotCSATDropped app | 1 firing: BotNegativeFeedbackHigh/web.", "Resolved: BotCSATDropped/app."},
+			{feedback.resolved(), "Resolved: BotNegativeFeedbackHigh web | Was: BotNegativeFeedbackHigh/web.", "Resolved: BotNegativeFeedbackHigh/web."},
 		},
 		"worsening": {
 			{app, "BotHandoverRateHigh/app.", ""},
 			{web, "2 firing: BotHandoverRateHigh/web.", ""},
-			{worse, "[23] firing: much worse now: BotHandoverRateHigh/app.", "why BotHandoverRateHigh/app"},
-			{worse.resolved(), "No longer much worse: BotHandoverRateHigh/app. Still firing: ", "Firing: BotHandoverRateHigh/web."},
+			{worse, "N firing: much worse now: BotHandoverRateHigh/app.", "why BotHandoverRateHigh/app"},
+			{worse.resolved(), "No longer much worse: BotHandoverRateHigh app | N firing: BotHandoverRateHigh/web.", "Firing: BotHandoverRateHigh/web."},
+		},
+		"end of a worsening in its own group": {
+			{worseCSAT, "much worse now: BotCSATDropped/app.", "why BotCSATDropped/app"},
+			{worseCSAT.resolved(), "No longer much worse: BotCSATDropped app | Was: ", "No longer much worse. Was: "},
 		},
 		"end of an inhibition": {
 			{alert: llm},
 			{csat, "BotCSATDropped/app.", ""},
 			{alert: threshold},
-			{llm.resolved(), "2 firing: BotCSATDropped/app. Also firing: BotNegativeFeedbackHigh on web", "why BotNegativeFeedbackHigh/web"},
+			{llm.resolved(), "2 firing: BotCSATDropped/app. + BotNegativeFeedbackHigh web", "why BotNegativeFeedbackHigh/web"},
 		},
 		"another rule takes over": {
 			{threshold, "BotNegativeFeedbackHigh/web.", ""},
 			{feedback, "2 firing: BotNegativeFeedbackHigh/web.", ""},
-			{threshold.resolved(), "Still firing: BotNegativeFeedbackHigh/web.", ""},
+			{threshold.resolved(), "1 firing: BotNegativeFeedbackHigh/web.", ""},
 		},
 	}
 }
@@ -88,34 +94,33 @@ func quickExamples(t *testing.T) string {
 	return regexp.MustCompile(`\w+_configs: \*\w+`).ReplaceAllString(config, "")
 }
 
-// withoutReason makes the templates behave as they do before Alertmanager 0.32.
-func withoutReason(config string) string {
-	return strings.ReplaceAll(config, "NotificationReason", "MissingField")
-}
-
-// awaitHeadline waits until email, Slack and Teams have each received a notification whose headline starts with a pattern. It skips
-// other notifications, because Alertmanager updates its groups and its inhibitions independently.
+// awaitHeadline waits until email, Slack and Teams have each received a notification whose headline starts with the given text.
+// It skips other notifications, and "N firing" matches any number, because Alertmanager updates groups and inhibitions independently.
 func (in *inbox) awaitHeadline(t *testing.T, headline, body string) {
 	t.Helper()
 	t.Logf("waiting for %q", headline)
+	pattern := strings.ReplaceAll(regexp.QuoteMeta(headline), "N firing", `\d+ firing`)
 	pending := map[string]string{"mail": "Subject: ", "slack": `"title": "`, "teams": `"text": "(🟡 |🔴 )?`}
 	for len(pending) > 0 {
 		where, text := in.next(t)
 		t.Logf("%s got\n%s", where, text)
 		start, ok := pending[where]
-		if ok && regexp.MustCompile(start+headline).MatchString(text) {
+		if ok && regexp.MustCompile(start+pattern).MatchString(text) {
 			require.Contains(t, text, body, where)
+			require.Equal(t, where == "slack" && strings.HasPrefix(headline, "Resolved"), strings.Contains(text, `"color": "good"`), "green in Slack")
+			if strings.HasPrefix(headline, "1 firing") {
+				require.NotContains(t, text, "Resolved", "another rule has taken over")
+			}
 			delete(pending, where)
 		}
 	}
 }
 
 func TestHeadlinesSayWhatHasChanged(t *testing.T) {
-	stories := headlineStories()
-	check := func(name, config string, steps []headlineStep) {
+	for name, steps := range headlineStories() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			server, in := alertmanagerWithInbox(t, config)
+			server, in := alertmanagerWithInbox(t, quickExamples(t))
 			now := time.Now().UTC()
 			for _, step := range steps {
 				postAlerts(t, server, step.alert.json(now))
@@ -124,27 +129,6 @@ func TestHeadlinesSayWhatHasChanged(t *testing.T) {
 				}
 			}
 		})
-	}
-	for name, steps := range stories {
-		check(name, quickExamples(t), steps)
-	}
-	check("related alerts in old versions", withoutReason(quickExamples(t)), stories["related alerts"])
-}
-
-func TestRemindersDoNotReadAsNews(t *testing.T) {
-	config := strings.ReplaceAll(quickExamples(t), "repeat_interval: 24h", "repeat_interval: 200ms")
-	for prefix, config := range map[string]string{"Still firing: ": config, "Firing for over a day: ": withoutReason(config)} {
-		server, in := alertmanagerWithInbox(t, config)
-		postAlerts(t, server, postedAlert{name: "BotCSATDropped", channel: "web", age: 25 * time.Hour}.json(time.Now().UTC()))
-		for mails := 0; mails < 2; {
-			where, text := in.next(t)
-			if where == "mail" {
-				mails++
-			}
-			if mails == 2 {
-				require.Contains(t, text, "Subject: "+prefix+"BotCSATDropped/web.")
-			}
-		}
 	}
 }
 
