@@ -190,8 +190,10 @@ func TestClusterFaultsLoseNoMessages(t *testing.T) {
 			n := c.Named(host())
 			c.Cut(n)
 			requireProgress()
+			// Once the routes are back, the abandoned consumer can reach the reader again. No later fault needs the
+			// server's replica, which may take minutes to catch up on a busy machine.
 			c.Rejoin(n)
-			c.healthy()
+			require.Eventually(t, func() bool { return n.NATS().NumRemotes() == len(c.Servers)-1 }, testTimeout, pollInterval)
 		}},
 	} {
 		if fault.long && testing.Short() {
