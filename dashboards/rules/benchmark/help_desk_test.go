@@ -1,0 +1,79 @@
+package benchmark
+
+import (
+	"fmt"
+	"hash/crc32"
+	"slices"
+	"testing"
+)
+
+const deskAlerts = "EventsMissing|HandoverWait|Unanswered"
+
+func queue(patience int, capacity float64) change {
+	return func(w *world) {
+		w.patience = patience
+		w.capacity = capacity
+	}
+}
+
+func onWhatsApp(w *world) { w.channel = "whatsapp" }
+
+// Each of these help desks gets about 35 requests in a working hour.
+var helpDesks = map[string][]change{
+	"Always open":      with(queue(hour, 2)),
+	"Requests expire":  with(queue(30, 2), officeDesk),
+	"Overnight queue":  with(queue(day, 2), officeDesk, onWhatsApp),
+	"Half past":        with(queue(30, 2), inTimeZone(30, officeDesk)),
+	"Lunch break":      with(queue(2*hour, 2), officeDesk, func(w *world) { w.accepted *= oneIf(w.minute%day/hour != 13) }),
+	"Clocks change":    with(queue(day, 2), onWhatsApp, during(days(0, 13), officeDesk), during(from(13*day), inTimeZone(-hour, officeDesk))),
+	"After a holiday":  with(queue(day, 2), officeDesk, onWhatsApp, during(days(8, 9), acceptedShare(0))),
+	"No night request": with(queue(hour, 2), officeDesk, func(w *world) { w.handovers *= oneIf(w.accepted > 0) }),
+}
+
+func understaffed(w *world) { w.capacity = 0.4 }
+
+// The problems begin on a Tuesday.
+var deskProblems = []struct {
+	name string
+	period
+	fault change
+}{
+	{"Understaffed", lasting(15*day+8*hour, 8*hour), understaffed},
+	{"Misses most requests", lasting(15*day+8*hour, 54*hour), acceptedShare(0.3)},
+	{"Opens late", lasting(15*day+7*hour, 5*hour+30), acceptedShare(0)},
+	{"Fails at noon", lasting(15*day+12*hour, 4*hour), acceptedShare(0)},
+	{"Fails briefly", lasting(15*day+14*hour+30, 70), acceptedShare(0)},
+	{"Healthy", period{}, unchanged},
+}
+
+var quickDeskCases = []string{"Overnight queue/Understaffed", "Requests expire/Fails at noon"}
+
+// The team must hear of a problem while it lasts, and of nothing else from the Saturday before it until the Saturday after it.
+func TestHelpDeskAlertsOnlyWhileItHasAProblem(t *testing.T) {
+	m := monitoring{rules: loadRules(t, deskAlerts, ""), scrapeInterval: 4, evaluationInterval: 4}
+	for desk, changes := range helpDesks {
+		for _, problem := range deskProblems {
+			name := desk + "/" + problem.name
+			if !fullRun && !slices.Contains(quickDeskCases, name) {
+				continue
+			}
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				watched := days(12, 20)
+				random := newRandom(5, uint64(crc32.ChecksumIEEE([]byte(name))))
+				busyDesk := slices.Concat(with(handoverRate(0.4)), changes, with(during(problem.period, problem.fault)))
+				history := m.scrapeFullBot(random, 1200, days(4, 20), busyDesk)
+				first := firstNotifications(notify(t, m.evaluate(t, history, watched).Alerts(), watched))
+
+				met := len(first) == 0
+				if problem.until > 0 {
+					met = len(first) > 0 && problem.contains(first[0].minute) && len(afterFix(first, problem.until)) == 0
+				}
+				if fullRun {
+					fmt.Printf("%s: %s\n", name, describeAlerts(first))
+				}
+				checkGoal(t, met, false, describeAlerts(first))
+			})
+		}
+	}
+}
