@@ -28,6 +28,7 @@ type quota struct {
 type profiles struct {
 	pairs    *metric.Pairs
 	sessions *session.State
+	timeouts func(channel string) session.Timeouts
 
 	learners []*learner
 	byKind   [][]*learner // the learners that observe each event kind
@@ -240,6 +241,9 @@ func (p *profiles) create(l *learner, key subjectKey, start int64) *subject {
 	s := &subject{subjectKey: key, learner: l, start: start, Subject: p.monitor.Add(&l.Spec, bot, channel)}
 	s.Item = key.item
 	s.Whole = kpiOfOutcome[l.outcome]
+	if len(l.kinds) == 0 {
+		s.Delay = p.timeouts(channel).Idle
+	}
 	p.add(s)
 	return s
 }

@@ -38,12 +38,11 @@ func (lists *seriesLists) add(s *subject) {
 		return
 	}
 	isKPI := !l.Presence && !l.Volume
-	hasThreshold := l.Threshold.Value > 0
 	addIf(!l.GaugesOnly, &lists.counters, 1)
 	addIf(true, &lists.tests, len(l.Tests))
 	addIf(isKPI && len(l.Per) == 0, &lists.bots, 1)
-	addIf(hasThreshold, &lists.thresholds, 1)
-	addIf(hasThreshold && l.Scale == baseline.Rate, &lists.rates, 1)
+	addIf(l.Threshold.Window > 0, &lists.thresholds, 1)
+	addIf(l.Queue || l.Threshold.Value > 0 && l.Scale == baseline.Rate, &lists.rates, 1)
 	addIf(l.Volume, &lists.silences, 1)
 	addIf(l.Volume, &lists.onsets, len(SilenceOnset.Values))
 }

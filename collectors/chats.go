@@ -129,7 +129,7 @@ var (
 	AbandonmentBaseline = &Baseline{
 		Spec: baseline.Spec{
 			Name: "abandonment", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Causes: llmOutage, Aftermath: time.Hour,
-			Threshold: baseline.Threshold{Value: 0.3, Window: 6 * time.Hour}, CountsChats: true,
+			Threshold: baseline.Threshold{Value: 0.3, Window: 6 * time.Hour}, CountsChats: true, LateCause: "fallback",
 		},
 		Measures: []Measure{{KPI: AbandonedChats, changesWith: hasFallbacks}},
 	}

@@ -118,8 +118,10 @@ var engagedHandoverBaseline = &Baseline{
 }
 
 // AcceptancesBaseline notices if human agents no longer accept takeover requests at a time when they usually do.
-var AcceptancesBaseline = presence(baseline.Spec{Name: "acceptances", Staffed: true, Causes: []string{"llm_errors", "handover"}},
-	acceptedRequests, firstTakeovers, event.HandoverRequested, event.HandoverAccepted, event.MessageOperator)
+var AcceptancesBaseline = presence(baseline.Spec{
+	Name: "acceptances", Staffed: true, Queue: true, Causes: []string{"llm_errors", "handover"},
+	Threshold: baseline.Threshold{Window: time.Hour},
+}, acceptedRequests, firstTakeovers, event.HandoverRequested, event.HandoverAccepted, event.MessageOperator)
 
 // The tallies that only the baselines read.
 var (

@@ -83,9 +83,10 @@ var CSATBaseline = &Baseline{
 }
 
 // RatingsBaseline notices if users keep writing, but no ratings arrive. The survey may be shown only after a chat with a human agent.
-var RatingsBaseline = presence(
-	baseline.Spec{Name: "ratings", Staffed: true, Causes: []string{"llm_errors", "fallback", "abandonment", "handover", "acceptances"}},
-	csatVotes, firstMessages, event.CSATSubmitted, event.MessageUser)
+var RatingsBaseline = presence(baseline.Spec{
+	Name: "ratings", Staffed: true, Causes: []string{"llm_errors", "fallback", "abandonment", "handover", "acceptances"},
+	Threshold: baseline.Threshold{Window: 24 * time.Hour},
+}, csatVotes, firstMessages, event.CSATSubmitted, event.MessageUser)
 
 // VotesByScore returns the rows of the CSAT distribution as separate KPIs, from the lowest score to the highest.
 func VotesByScore() (list []KPI) {

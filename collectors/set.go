@@ -81,6 +81,7 @@ func newSet(cfg Config) *Set {
 		}
 	}
 	s.profiles = newProfiles(s.modules, s.pairs, s.sessions)
+	s.profiles.timeouts = cfg.Session.TimeoutsByChannel()
 	s.profiles.room = func() int { return cfg.MaxSeries - s.Samples() }
 	s.allFamilies = slices.Clone(s.families)
 	s.allFamilies[slices.Index(s.families, metric.Family(s.overflow))] = overflowFamily{s.overflow, s.profiles}

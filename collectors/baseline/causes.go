@@ -47,14 +47,25 @@ func (s *Subject) hasCause(effect *incident, minute int64) bool {
 	aftermath := int64(s.spec.Aftermath / time.Minute)
 	return slices.ContainsFunc(s.monitor.troubled[s.bot], func(other *Subject) bool {
 		kpi := cmp.Or(other.spec.TwinOf, other.spec.Name)
-		if other.channel != s.channel || !slices.Contains(s.spec.Causes, kpi) {
+		isCause := slices.Contains(s.spec.Causes, kpi)
+		if other.channel != s.channel || !isCause && kpi != s.spec.LateCause {
 			return false
 		}
+		// A chat that the bot ends shows the cause at once, and an idle chat shows it after the delay. A problem that begins
+		// in between is a new one.
+		delay := int64(max(s.Delay-other.Delay, 0) / time.Minute)
 		explains := func(cause *incident) bool {
-			if !cause.wasOpenSince(minute - aftermath) {
+			delayed := *cause
+			delayed.since += delay
+			showsLate := cause.wasOpenSince(minute-delay-aftermath) && max(minute, effect.opened) >= delayed.since
+			beganLate := showsLate && s.spec.mayResultFrom(effect, &delayed)
+			switch {
+			case !isCause:
+				return beganLate && !cause.wasOpenSince(effect.opened)
+			case !showsLate && !cause.wasOpenSince(minute-aftermath):
 				return false
 			}
-			return s.spec.mayResultFrom(effect, cause) || kpi == s.Whole && effect.isPartOf(cause)
+			return beganLate || s.spec.mayResultFrom(effect, cause) || kpi == s.Whole && effect.isPartOf(cause)
 		}
 		for i := range other.worsenings {
 			if explains(&other.worsenings[i].incident) {

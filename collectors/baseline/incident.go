@@ -1,5 +1,7 @@
 package baseline
 
+import "cmp"
+
 // incident is the latest incident of a KPI in one direction. Its zero value means that there has been none.
 type incident struct {
 	evidence          // from the estimated start until the latest sign of the incident
@@ -19,6 +21,14 @@ func (in *incident) isOpen() bool { return in.exists() && in.closed == 0 }
 func (in *incident) wasOpenSince(minute int64) bool {
 	return in.isOpen() || in.exists() && in.closed > minute
 }
+
+// isOverAndIncluded reports whether the incident has closed, and an hour lies between its start and its recovery.
+func (in *incident) isOverAndIncluded(hour int64) bool {
+	return in.closed != 0 && hour >= in.since/minutesPerHour && hour <= in.fixed()/minutesPerHour
+}
+
+// fixed returns the minute in which a closed incident probably ended.
+func (in *incident) fixed() int64 { return cmp.Or(in.recovery.since, in.closed) }
 
 // total returns all observations since the estimated start.
 func (in *incident) total() evidence {

@@ -16,13 +16,17 @@ func (s *Subject) recoverWithPeers(minute int64) {
 			continue
 		}
 		for _, peer := range s.monitor.troubled[s.bot] {
-			isPeer := peer.spec == s.spec && peer.Item == s.Item && peer.Whole == s.Whole && peer.channel != s.channel
-			if isPeer && s.followsRecovery(test, &peer.detectors[test].incident, minute) {
+			if s.isPeerOf(peer) && s.followsRecovery(test, &peer.detectors[test].incident, minute) {
 				d.close(minute)
 				break
 			}
 		}
 	}
+}
+
+// isPeerOf reports whether two subjects of a bot differ only in their channel.
+func (s *Subject) isPeerOf(other *Subject) bool {
+	return other.spec == s.spec && other.Item == s.Item && other.Whole == s.Whole && other.channel != s.channel
 }
 
 // followsRecovery reports whether the open incident of a test has ended together with another channel's incident.

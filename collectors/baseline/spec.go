@@ -41,6 +41,8 @@ type Spec struct {
 	MayRetire bool
 	// Presence says that the rate counts events that are supposed to happen, such as ratings per chat.
 	Presence bool
+	// Queue says that those events are the acceptances of requests, which may wait while a help desk is closed. See help_desk.go.
+	Queue bool
 	// Bursts says that one observation can be followed by many of those events, so the rate can exceed 1.
 	Bursts bool
 	// Volume says that the KPI is the number of observations itself. See volume.go.
@@ -49,6 +51,8 @@ type Spec struct {
 	// Causes names the KPIs of the same channel whose incidents make this KPI worse, for up to Aftermath after their end.
 	Causes    []string
 	Aftermath time.Duration
+	// LateCause names a KPI that is a cause only for the incidents that open after its own has ended. See [Subject.Delay].
+	LateCause string
 
 	Threshold Threshold // the zero value if the KPI has none
 }

@@ -22,7 +22,9 @@ type Subject struct {
 	// Whole names the KPI of the channel that includes this subject's failures, if the subject is a segment. The caller sets it.
 	Whole string
 	// Item names the tool, segment or evaluator, if any. The caller sets it.
-	Item    string
+	Item string
+	// Delay is the time after which an idle chat closes, if the subject observes closed chats. The caller sets it.
+	Delay   time.Duration
 	profile *Profile
 	frozen  bool // a snapshot refers to the profile, so it must be copied before it changes
 
@@ -33,8 +35,9 @@ type Subject struct {
 
 // cache holds the results that read up to a week of the profile, until the profile changes.
 type cache struct {
-	recent    float64
-	hasRecent bool
+	recent      float64
+	hasRecent   bool
+	recentAfter int64 // the minute in which the incident that recent leaves out closed
 
 	silence     Silence // covers the hours that have ended
 	silentUntil int64   // the first hour that it does not cover

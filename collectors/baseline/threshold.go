@@ -2,6 +2,7 @@ package baseline
 
 import (
 	"math"
+	"slices"
 	"time"
 )
 
@@ -18,10 +19,46 @@ type Threshold struct {
 // overlaps an incident, which has its own alert.
 func (s *Subject) ThresholdApplies(now int64) bool {
 	t := &s.spec.Threshold
-	if s.detectors[0].incident.wasOpenSince(minuteOf(now - int64(t.Window))) {
+	windowStart := minuteOf(now - int64(t.Window))
+	switch {
+	case s.spec.Queue:
+		return !s.hasExpectedBacklog(minuteOf(now))
+	case s.spec.Presence: // the threshold belongs to an alert with another name, which may have another receiver
+		return !s.hasResumedSince(windowStart)
+	case s.detectors[0].incident.wasOpenSince(windowStart), s.wasFixedWithPeerSince(windowStart):
 		return false
 	}
 	return t.Exempts == nil || !t.Exempts(s.profile, t)
+}
+
+// hasResumedSince reports whether missing events returned after a minute, and have not been clearly below half their usual rate since.
+func (s *Subject) hasResumedSince(minute int64) bool {
+	in := &s.detectors[0].incident
+	if in.closed <= minute {
+		return false
+	}
+	p := s.profile
+	var arrived, usual float64
+	for hour := in.closed/minutesPerHour + 1; hour <= p.hour; hour++ {
+		arrived += float64(p.at(hour).sum)
+		usual += float64(p.at(hour).count) * p.currentForecast().hours[hour%hoursPerDay].value
+	}
+	return arrived >= usual/2-math.Sqrt(usual)
+}
+
+// wasFixedWithPeerSince reports whether another channel recovered after a minute, and the subject has met the threshold since
+// that fix. A small channel can have shared the problem without having an incident.
+func (s *Subject) wasFixedWithPeerSince(minute int64) bool {
+	scale := s.spec.Scale
+	limit := (s.spec.Threshold.Value - scale.Best) / (scale.Worst - scale.Best)
+	return slices.ContainsFunc(s.monitor.troubled[s.bot], func(peer *Subject) bool {
+		in := &peer.detectors[0].incident
+		if !s.isPeerOf(peer) || in.closed <= minute {
+			return false
+		}
+		after := s.profile.during(max(in.fixed(), minute)/minutesPerHour+1, s.profile.hour+1)
+		return after.failures < limit*after.size
+	})
 }
 
 // UsuallyNear exempts a subject that has no usual rate yet, or whose rate comes near the threshold on a slightly bad day.
@@ -82,26 +119,34 @@ func TooFewRatings(p *Profile, t *Threshold) bool {
 }
 
 // Recent returns the average of the KPI since it last changed clearly, over at most a week. It is 0 after a week without
-// observations. A quiet night does not change it, so a rule can use it to decide whether its alert has to continue.
+// observations. It leaves out an incident that is over, and a quiet night does not change it, so a rule can use it to decide
+// whether its alert has to continue.
 func (s *Subject) Recent(now int64) float64 {
 	if minuteOf(now)-minuteOf(s.last) > maxIdle {
 		return 0
 	}
-	if !s.hasRecent {
-		s.recent = s.profile.currentLevel()
-		s.hasRecent = true
+	in := &s.detectors[0].incident
+	if s.hasRecent && s.recentAfter == in.closed {
+		return s.recent
 	}
+	if s.spec.Queue {
+		s.recent = s.acceptedWhileOpen()
+	} else {
+		s.recent = s.profile.currentLevel(in)
+	}
+	s.hasRecent = true
+	s.recentAfter = in.closed
 	return s.recent
 }
 
 // currentLevel returns the average of the longest period that agrees with every shorter period within a margin of error.
-func (p *Profile) currentLevel() float64 {
+func (p *Profile) currentLevel(latest *incident) float64 {
 	const standardErrors = 3.5
 	var period, agreed sample
 	low, high := 0.0, 1.0
 	for hours := int64(1); hours <= hoursPerWeek; hours++ {
 		hour := p.spec.Scale.sampleOf(p.at(p.hour + 1 - hours))
-		if hour.size == 0 && hour.failures == 0 {
+		if hour == (sample{}) || latest.isOverAndIncluded(p.hour+1-hours) {
 			continue
 		}
 		period.add(hour)
