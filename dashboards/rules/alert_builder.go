@@ -147,6 +147,9 @@ func (sel selection) addAlert(a Alert) {
 		a.KeepFiring = max(a.KeepFiring, sel.cfg.KeepFiring)
 		by = perBot
 	}
+	if sel.cfg.KeepFiring == 0 { // some rulers do not know the field
+		a.KeepFiring = 0
+	}
 	if a.Dashboard == nil {
 		a.Dashboard = by
 	}

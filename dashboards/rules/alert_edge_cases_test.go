@@ -160,7 +160,7 @@ var firingCases = []firingCase{
 	// agents suddenly stop accepting requests. It must not fire if they have never accepted any, or
 	// if they miss only a few.
 	{"BotHandoverWaitLong", "1m", `bot_handover_oldest_recent_wait_seconds 0x1500 0+60x200; bot_handover_requests_total{via="takeover"} 0+0.5x1700; bot_handover_wait_seconds_count 0+0.5x1500 750x60 750+0.5x100`,
-		[]string{"25h15m", "26h30m"}, []string{"25h40m"}},
+		[]string{"25h15m", "27h5m"}, []string{"25h40m", "26h30m"}},
 	{"BotHandoverWaitLong", "1m", `bot_handover_oldest_recent_wait_seconds 0+60x1700; bot_handover_requests_total{via="takeover"} 0+0.5x1700; bot_handover_wait_seconds_count 0x1700`, []string{"1h", "25h40m"}, nil},
 	{"BotHandoverWaitLong", "1m", `bot_handover_oldest_recent_wait_seconds 0+60x1700; bot_handover_requests_total{via="takeover"} 0+0.5x1700; bot_handover_wait_seconds_count 0+0.4x1700`, []string{"1h", "25h40m"}, nil},
 	{"BotHandoverUnanswered", "5m", `bot_handover_wait_seconds_count 0+1x600; bot_handover_unanswered_total 0x360 0+3x240`, []string{"30h"}, []string{"42h"}},

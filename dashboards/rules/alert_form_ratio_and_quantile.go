@@ -162,6 +162,7 @@ type quantileAlert struct {
 	counted string         // name of the observations, such as "responses"
 	impact  string         // sentence that starts the description
 	meaning string
+	refine  func(selection, *Alert) // if set, changes the rule
 }
 
 // high adds a rule that fires if the quantile is above its threshold and there are enough
@@ -171,13 +172,13 @@ func (a quantileAlert) high(sel selection, s Quantile) {
 	p := fmt.Sprintf("p%v", round(100*s.Quantile))
 	buckets := sel.scope.Buckets(a.kpi).Increase(s.Window.window()).Sum(sel.perBot(promql.LE)...)
 	comparison := ">"
-	value := "{{ $value | humanizeDuration }}"
-	if s.Above.seconds() == slices.Max(a.kpi.Numerator.Series[0].Metric.Buckets) { // histogram_quantile never exceeds the last bound
+	lastBound := slices.Max(a.kpi.Numerator.Series[0].Metric.Buckets) // histogram_quantile never exceeds it
+	value := fmt.Sprintf("{{ if ge $value %.1f }}at least {{ end }}{{ $value | humanizeDuration }}", lastBound)
+	if s.Above.seconds() == lastBound {
 		comparison = ">="
-		value = "at least " + value
 	}
 	high := buckets.Quantile(s.Quantile).Where(comparison, s.Above.seconds())
-	sel.addAlert(Alert{
+	rule := Alert{
 		period: s.Window, Expr: sel.withMinCount(high, a.kpi.Denominator, s.Window, 0, s.MinCount),
 		Summary: fmt.Sprintf("%sthe %s %s was %s in the last %s (threshold %s).",
 			botChannelPrefix, p, a.name, value, s.Window.words(), s.Above.amount()),
@@ -186,5 +187,9 @@ func (a quantileAlert) high(sel selection, s Quantile) {
 		Meaning: a.meaning,
 		Threshold: fmt.Sprintf("the %s %s in the last %s is above %s. That period must have at least %s %s",
 			p, a.name, s.Window, s.Above, formatNumber(s.MinCount), a.counted),
-	})
+	}
+	if a.refine != nil {
+		a.refine(sel, &rule)
+	}
+	sel.addAlert(rule)
 }

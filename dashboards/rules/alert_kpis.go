@@ -41,7 +41,7 @@ func kpiAlerts() []alertSpec {
 		alert("BotHandoverFell", ShareDrop{
 			Common: Common{Severity: warning, For: 15 * minute}, Window: 2 * hour, Factor: 0.33, MinCount: 20,
 		}, fallAlert{collectors.ChatsHandoverRate, collectors.HandoverBaseline}.add).explainedBy(llmErrors),
-		alert("BotHandoverWaitLong", Quantile{
+		alert(waitLong, Quantile{
 			Common: Common{Severity: warning, For: 20 * minute}, Window: hour, Quantile: 0.75, Above: 5 * minute, MinCount: 20,
 		}, quantileAlert{
 			kpi:     collectors.WaitForOperator,
@@ -49,6 +49,7 @@ func kpiAlerts() []alertSpec {
 			counted: "accepted handover requests",
 			impact:  "Users are waiting too long for a human agent.",
 			meaning: "Users wait a long time before a human agent accepts their handover request.",
+			refine:  selection.unlessBacklog,
 		}.high),
 		// This alert checks the longest current wait for a human agent. A long wait alone proves
 		// little: the user may have left, or no agent may be on duty at night or on holidays. The
@@ -68,7 +69,8 @@ func kpiAlerts() []alertSpec {
 			e = e.Unless(anyAccepted(w), sel.perBot()...).And(anyAccepted(6*hour), sel.perBot()...)
 			return e.And(sel.minCountAround(accepted, w, day).Where(">", 0)).Unless(sel.minCountAround(accepted, w, week).Where("==", 0))
 		}, Alert{
-			Window: "now",
+			Window: "now", KeepFiring: hour, // the number of recent requests varies
+			comment: "The offsets check that agents were on duty within 90 minutes of this time yesterday and last week.",
 			Summary: botChannelPrefix + "a user has been waiting {{ $value | humanizeDuration }} for a human agent " +
 				"(threshold {above:amount}).",
 			Description: "No human agent has accepted a handover request from " + botChannelText + " in the last 30 minutes, " +
@@ -79,9 +81,9 @@ func kpiAlerts() []alertSpec {
 				"any request in that time. To avoid alerts outside working hours, human agents must have accepted " +
 				"requests in the last 6h. They must also have done so in each half hour around this time yesterday and, " +
 				"if the data exists, last week",
-		}).namedAs("BotHandoverWaitLong"),
-		alert("BotHandoverUnanswered", Share{
-			Common: Common{Severity: warning, For: 15 * minute}, Windows: []Duration{day}, Above: 0.5, MinCount: 50,
+		}).namedAs(waitLong),
+		alert(unanswered, Share{
+			Common: Common{Severity: warning, For: 15 * minute}, Windows: []Duration{day}, Above: maxMissedShare, MinCount: 50,
 		}, shareAlert{
 			kpi:      collectors.UnansweredRequests,
 			rate:     "missed handover rate",
@@ -89,7 +91,8 @@ func kpiAlerts() []alertSpec {
 			parts:    "were missed, which means that the chat closed before a human agent joined",
 			meaning:  "Many users ask for a human agent, but their chats close before a human agent accepts the request.",
 			reported: collectors.All(collectors.HandoverWait),
-		}.high),
+			refine:   selection.unlessDeskWorks,
+		}.high).explainedBy("BotEventsMissing"),
 
 		// Chats
 		alert("BotSilent", NoAnswers{
@@ -159,7 +162,7 @@ func kpiAlerts() []alertSpec {
 		}, selection.csatDropped).explainedBy(llmErrors),
 		alert("BotCSATResponseCollapsed", ResponseDrop{
 			Common: Common{Severity: warning, For: hour}, Window: day, Before: week, Factor: 0.5, MinCount: 100,
-		}, selection.responseCollapsed),
+		}, selection.responseCollapsed).explainedBy("BotEventsMissing"),
 
 		// Traffic
 		alert("BotTrafficStopped", NoTraffic{

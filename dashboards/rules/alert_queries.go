@@ -123,4 +123,7 @@ func (sel selection) wasFiring(alerts promql.Selector) promql.Expr {
 }
 
 // ReadsOwnState reports whether the alert has a lower threshold while it fires, which a backtest cannot reproduce.
-func (a *Alert) ReadsOwnState() bool { return slices.Contains(a.Expr.Defs(), alertSeries) }
+func (a *Alert) ReadsOwnState() bool {
+	readsOtherRule := a.Key == waitLong || a.Key == unanswered
+	return !readsOtherRule && slices.Contains(a.Expr.Defs(), alertSeries)
+}

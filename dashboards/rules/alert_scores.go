@@ -72,8 +72,12 @@ func (sel selection) responseCollapsed(s ResponseDrop) {
 	answered := sel.scope.ZeroIfMissing(rate, sel.count(rate.Numerator, s.Before, s.Window), s.Before.window(), sel.perBot()...)
 	limit := promql.Number(s.Factor).Mul(answered).Div(sel.count(rate.Denominator, s.Before, s.Window))
 	low := sel.ratio(rate, s.Window, 0).Compare("<", limit)
+	low = sel.withMinCountInBoth(low, rate, s.Window, s.Before, s.MinCount)
+	if !s.Standalone {
+		low = sel.unlessExempt(low, collectors.RatingsBaseline)
+	}
 	sel.addAlert(Alert{
-		Expr: sel.withMinCountInBoth(low, rate, s.Window, s.Before, s.MinCount), period: s.Window,
+		Expr: low, comment: "The threshold does not apply once missing ratings have returned.", period: s.Window,
 		Summary: botChannelPrefix + "the survey response rate fell to {{ $value | humanizePercentage }}, which is less " +
 			"than {factor:percent} of its earlier value.",
 		Description: "In the last {window:words}, users of " + botChannelText + " answered " +

@@ -113,8 +113,12 @@ func (a Alerts) substitutesFor(cause string, specs []alertSpec) sideEffect {
 	if len(names) == 0 {
 		return sideEffect{}
 	}
+	remedy := "a severity above info"
+	if sensitivityOf(a[cause]) != "" {
+		remedy = "sensitivity: normal and " + remedy
+	}
 	return sideEffect{setting, "these alerts therefore also fire on changes that it would explain: " + strings.Join(names, ", ") +
-		"; to avoid that, keep it enabled with sensitivity: normal and a severity above info"}
+		"; to avoid that, keep it enabled with " + remedy}
 }
 
 // defersToCauses reports whether the alert's rules depend on [Common.Standalone].

@@ -148,6 +148,7 @@ func (a *Alert) grafanaRule(cfg Config) grafanaRule {
 // instead. It also guards against a missing value, because Grafana expands the template even if
 // there is no data.
 func grafanaText(text string) string {
+	text = valueCondition.ReplaceAllString(text, "{{ with .Values.B }}{{ if ge .Value$1{{ end }}")
 	text = valueAction.ReplaceAllString(text, "{{ with .Values.B }}{{ .Value$1 }}{{ end }}")
 	return strings.ReplaceAll(text, "$labels", ".Labels")
 }
@@ -157,9 +158,10 @@ func grafanaText(text string) string {
 func escapeDollars(text string) string { return strings.ReplaceAll(text, "$", "$$") }
 
 var (
-	valueAction = regexp.MustCompile(`\{\{ \$value( \|[^}]*)? \}\}`)
-	wordStart   = regexp.MustCompile(`([a-z0-9])([A-Z])|([A-Z])([A-Z][a-z])`)
-	notInUID    = regexp.MustCompile(`[^a-z0-9]+`)
+	valueCondition = regexp.MustCompile(`\{\{ if ge \$value(.*?\{\{ end \}\})`)
+	valueAction    = regexp.MustCompile(`\{\{ \$value( \|[^}]*)? \}\}`)
+	wordStart      = regexp.MustCompile(`([a-z0-9])([A-Z])|([A-Z])([A-Z][a-z])`)
+	notInUID       = regexp.MustCompile(`[^a-z0-9]+`)
 )
 
 // uid returns the alert's Grafana UID, such as bot-csat-low for BotCSATLow. Grafana allows 40

@@ -133,10 +133,10 @@ func TestReleasedRecordingRulesAreKept(t *testing.T) {
 func TestDefaultRuleFilesAreSmall(t *testing.T) {
 	const grafanaCloudGroups = 35
 	// These rules cannot be shorter without losing a result. Lists of labels take more than a third of their text, and
-	// all but the last have 150 characters that keep their hysteresis working with an external cluster label.
+	// those on the first line have 150 characters that keep their hysteresis working with an external cluster label.
 	longer := map[string]int{
 		"BotModelErrorsHigh": 904, "BotCSATLow": 757, "BotNegativeFeedbackHigh": 751, "BotChatsAbandoned": 734, "BotToolErrorsHigh": 725,
-		"BotModelCostHigh": 749,
+		"BotModelCostHigh": 749, "BotHandoverUnanswered": 1020,
 	}
 	files, err := defaultFiles()
 	require.NoError(t, err)
@@ -165,7 +165,7 @@ func TestDefaultRuleFilesAreSmall(t *testing.T) {
 			}
 		}
 	}
-	assert.LessOrEqual(t, size, 133_000)
+	assert.LessOrEqual(t, size, 134_000)
 	assert.LessOrEqual(t, records, 15)
 	assert.LessOrEqual(t, groups, grafanaCloudGroups)
 }

@@ -80,12 +80,15 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="down"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observed{%[1]s})` $subject | query | first | value | printf "%.0f" }} of {{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} chats had a handover since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }} usual{{ else }}handovers have almost stopped{{ end }}.'
         # Fires if the p75 handover wait time in the last 1h is above 5m.
+        # Waits do not count just after the help desk has opened as usual, or after an outage that has alerted.
         - alert: BotHandoverWaitLong
           expr: |-
             histogram_quantile(0.75, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_handover_wait_seconds_bucket[1h]))) > 300
             and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1h])) >= 20
+            unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="acceptances"}[1h]) == 0
+            unless on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotHandoverWaitLong",alertstate="firing",window="now",severity="warning"}[1h])
           for: 20m
-          keep_firing_for: 10m
+          keep_firing_for: 1h
           labels:
             module: handover
             severity: warning
@@ -93,8 +96,9 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
             description: 'Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ $value | humanizeDuration }} for about 25% of accepted handover requests.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotHandoverWaitLong{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with printf `min(ALERTS_FOR_STATE{bot=%q,channel=%q,alertname="BotHandoverWaitLong"} or vector(time())) - 3600` $labels.bot $labels.channel | query }} --from={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p75 handover wait time was {{ $value | humanizeDuration }} in the last hour (threshold 5 minutes).'
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p75 handover wait time was {{ if ge $value 3600.0 }}at least {{ end }}{{ $value | humanizeDuration }} in the last hour (threshold 5 minutes).'
         # Fires if a user has waited longer than 10m for a human agent.
+        # The offsets check that agents were on duty within 90 minutes of this time yesterday and last week.
         - alert: BotHandoverWaitLong
           expr: |-
             max by (cluster, namespace, job, bot, channel) (bot_handover_oldest_recent_wait_seconds) > 600
@@ -104,7 +108,7 @@ spec:
             and min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 1350m) > 0
             unless min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 9990m) == 0
           for: 2m
-          keep_firing_for: 10m
+          keep_firing_for: 1h
           labels:
             module: handover
             severity: warning
@@ -115,6 +119,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: a user has been waiting {{ $value | humanizeDuration }} for a human agent (threshold 10 minutes).'
         # Fires if the missed handover rate in the last 1d is above 50%.
+        # A help desk that was closed, or has had an alert, is exempt while it accepts enough requests in its office hours.
         - alert: BotHandoverUnanswered
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d]))
@@ -122,6 +127,13 @@ spec:
             unless sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]))
             / sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[6h]) + increase(bot_handover_unanswered_total[6h])) <= 0.5
             and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d)) > 0
+            unless on (cluster, namespace, job, bot, channel) (
+              last_over_time(avg by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="acceptances"})[6h:1m]) > 0.575
+              and on (cluster, namespace, job, bot, channel) (
+                min_over_time(bot_threshold_applies{kpi="acceptances"}[2d]) == 0
+                or last_over_time(ALERTS{alertname="BotHandoverWaitLong",alertstate="firing",severity="warning"}[2d])
+              )
+            )
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -225,7 +237,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
             description: 'Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ $value | humanizeDuration }} for about 10% of responses.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }} To find the cause, run: bot-exporter why BotAnswersSlow{{ if match `^[\w.-]+$` $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match `^[\w.-]+$` $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ with printf `min(ALERTS_FOR_STATE{bot=%q,channel=%q,alertname="BotAnswersSlow"} or vector(time())) - 600` $labels.bot $labels.channel | query }} --from={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}{{ with query "vector(time())" }} --to={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 response time was {{ $value | humanizeDuration }} in the last 10 minutes (threshold 10 seconds).'
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 response time was {{ if ge $value 60.0 }}at least {{ end }}{{ $value | humanizeDuration }} in the last 10 minutes (threshold 10 seconds).'
         # Fires if the fallback rate is higher than usual, unless LLM errors explain it.
         # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotFallbackRateHigh
@@ -431,6 +443,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
             summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} CSAT ratings averaged {{ printf `sum(bot_incident_observed{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} is usual{{ else }}the average CSAT rating is lower than usual{{ end }}.'
         # Fires if the survey response rate in the last 1d is below 50% of the rate in the 7d before.
+        # The threshold does not apply once missing ratings have returned.
         - alert: BotCSATResponseCollapsed
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[1d]))
@@ -439,6 +452,7 @@ spec:
             / sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d))
             and sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[1d])) >= 100
             and sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d)) >= 100
+            unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="ratings"}[1d]) == 0
           for: 1h
           keep_firing_for: 10m
           labels:
@@ -791,7 +805,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
             description: 'Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ $value | humanizeDuration }} for about 10% of events.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 event delay was {{ $value | humanizeDuration }} in the last 15 minutes (threshold 15 minutes).'
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 event delay was {{ if ge $value 86400.0 }}at least {{ end }}{{ $value | humanizeDuration }} in the last 15 minutes (threshold 15 minutes).'
         # Fires if the exporter rejected more than 20 messages in the last 10m and counted no events.
         - alert: BotEventsAllRejected
           expr: |-

@@ -50,6 +50,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
           summary: '{{ $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}{{ with printf `min(bot_incident_start_timestamp_seconds{%[1]s} > 0)` $subject | query }}{{ printf `sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.0f" }} CSAT ratings averaged {{ printf `sum(bot_incident_observed{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC, where {{ printf `sum(bot_incident_expected{%[1]s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }} is usual{{ else }}the average CSAT rating is lower than usual{{ end }}.'
       # Fires if the survey response rate in the last 1d is below 50% of the rate in the 7d before.
+      # The threshold does not apply once missing ratings have returned.
       - alert: BotCSATResponseCollapsed
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[1d]))
@@ -58,6 +59,7 @@ groups:
           / sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d))
           and sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[1d])) >= 100
           and sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d)) >= 100
+          unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="ratings"}[1d]) == 0
         for: 1h
         keep_firing_for: 10m
         labels:

@@ -17,7 +17,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
           description: 'Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ $value | humanizeDuration }} for about 10% of events.{{ with index $labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index $labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 event delay was {{ $value | humanizeDuration }} in the last 15 minutes (threshold 15 minutes).'
+          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 event delay was {{ if ge $value 86400.0 }}at least {{ end }}{{ $value | humanizeDuration }} in the last 15 minutes (threshold 15 minutes).'
       # Fires if the exporter rejected more than 20 messages in the last 10m and counted no events.
       - alert: BotEventsAllRejected
         expr: |-

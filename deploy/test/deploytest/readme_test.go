@@ -253,9 +253,9 @@ func TestREADMEFiguresMatchTheReference(t *testing.T) {
 	assert.Contains(t, alerts, "| Incident | 100 chats a day | 1,000 |")
 	assert.Regexp(t, fmt.Sprintf(`\| Handovers %s → %s \| %s h[^|]*\| %s min`, delay[0], delay[1], delay[5], delay[4]), alerts)
 
-	falseAlarms := inREADME(t, `\[(\S+ false alarms per bot in three months)\].* over (\d+ random bots from their first day)`)
-	assert.Contains(t, alerts, "raise "+falseAlarms[0])
-	assert.Contains(t, alerts, "of "+falseAlarms[1])
+	falseAlarms := inREADME(t, `company with (\S+ bots) .*\[(\d+ false alarms in two months)\]`)
+	assert.Contains(t, alerts, "its "+falseAlarms[0])
+	assert.Contains(t, alerts, "company gets "+falseAlarms[1])
 
 	cost := inREADME(t, `\[(\S+ µs of CPU time)\]`)[0]
 	assert.Contains(t, read(t, filepath.Join(deploy, "docs/reference/capacity.md")), "| Count an event | "+cost+" in the exporter")

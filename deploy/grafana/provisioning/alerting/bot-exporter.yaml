@@ -232,6 +232,8 @@ groups:
               expr: |-
                 histogram_quantile(0.75, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_handover_wait_seconds_bucket[1h]))) > 300
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1h])) >= 20
+                unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="acceptances"}[1h]) == 0
+                unless on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotHandoverWaitLong",alertstate="firing",window="now",severity="warning"}[1h])
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -270,15 +272,15 @@ groups:
         noDataState: OK
         execErrState: KeepLast
         for: 20m
-        keepFiringFor: 10m
-        missing_series_evals_to_resolve: 10
+        keepFiringFor: 1h
+        missing_series_evals_to_resolve: 60
         annotations:
           __dashboardUid__: bot-handover
           __panelId__: "28"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
           description: 'Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 25% of accepted handover requests.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p75 handover wait time was {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last hour (threshold 5 minutes).'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p75 handover wait time was {{ with .Values.B }}{{ if ge .Value 3600.0 }}at least {{ end }}{{ end }}{{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last hour (threshold 5 minutes).'
         labels:
           module: handover
           severity: warning
@@ -341,8 +343,8 @@ groups:
         noDataState: OK
         execErrState: KeepLast
         for: 2m
-        keepFiringFor: 10m
-        missing_series_evals_to_resolve: 10
+        keepFiringFor: 1h
+        missing_series_evals_to_resolve: 60
         annotations:
           __dashboardUid__: bot-handover
           __panelId__: "40"
@@ -374,6 +376,9 @@ groups:
                 unless sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]))
                 / sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[6h]) + increase(bot_handover_unanswered_total[6h])) <= 0.5
                 and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d)) > 0
+                unless on (cluster, namespace, job, bot, channel) (last_over_time(avg by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="acceptances"})[6h:1m]) > 0.575
+                and on (cluster, namespace, job, bot, channel) (min_over_time(bot_threshold_applies{kpi="acceptances"}[2d]) == 0
+                or last_over_time(ALERTS{alertname="BotHandoverWaitLong",alertstate="firing",severity="warning"}[2d])))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -777,7 +782,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
           description: 'Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of responses.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p90 response time was {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last 10 minutes (threshold 10 seconds).'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p90 response time was {{ with .Values.B }}{{ if ge .Value 60.0 }}at least {{ end }}{{ end }}{{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last 10 minutes (threshold 10 seconds).'
         labels:
           module: chats
           severity: warning
@@ -1447,6 +1452,7 @@ groups:
                 / sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d))
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[1d])) >= 100
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d)) >= 100
+                unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="ratings"}[1d]) == 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2573,7 +2579,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
           description: 'Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of events.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p90 event delay was {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last 15 minutes (threshold 15 minutes).'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p90 event delay was {{ with .Values.B }}{{ if ge .Value 86400.0 }}at least {{ end }}{{ end }}{{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last 15 minutes (threshold 15 minutes).'
         labels:
           module: exporter
           severity: warning

@@ -1,0 +1,39 @@
+package rules
+
+import "github.com/bot-exporter/bot-exporter/collectors"
+
+const (
+	waitLong       = "BotHandoverWaitLong"
+	unanswered     = "BotHandoverUnanswered"
+	maxMissedShare = 0.5 // the default threshold of BotHandoverUnanswered
+)
+
+// unlessBacklog removes the help desks whose long waits come from a time in which they were closed, or from an outage that has alerted.
+func (sel selection) unlessBacklog(a *Alert) {
+	a.Expr = sel.unlessExempt(a.Expr, collectors.AcceptancesBaseline)
+	outage := sel.firing(waitLong).Is(alertWindow, "now").Is(alertSeverity, string(sel.settings.common().Severity))
+	a.Expr = a.Expr.Unless(outage.EachOver("last_over_time", hour.window()), sel.perBot()...)
+	a.Threshold += ". It does not fire while the help desk works off the requests of its closed hours, or of an outage that has alerted"
+	a.comment = "Waits do not count just after the help desk has opened as usual, or after an outage that has alerted."
+	a.KeepFiring = hour // a slow desk hovers around the minimum count
+}
+
+// unlessDeskWorks removes the help desks that accept enough requests in their office hours, if they were closed or had an alert
+// lately. A request can count as missed a day after it was made, so "lately" is a day more than the window.
+func (sel selection) unlessDeskWorks(a *Alert, s Share) {
+	if s.Above < maxMissedShare { // a stricter threshold is a target for all requests
+		return
+	}
+	acceptances := incidentAlert{baseline: collectors.AcceptancesBaseline}
+	recent := lastKnown(acceptances.series(sel.scope, collectors.RecentRate).Each().Aggregate("avg", sel.perBot()...))
+	works := recent.Where(">", round(1-hysteresis*s.Above))
+	if s.Standalone || s.Severity == critical { // no other alert reports a desk that does not open
+		works = works.Unless(acceptances.series(sel.scope, collectors.BaselineDeviation).Each().Where(">=", 1), sel.perBot()...)
+	}
+	lately := (a.period + day).window()
+	wasClosed := acceptances.series(sel.scope, collectors.ThresholdApplies).EachOver("min_over_time", lately).Where("==", 0)
+	hadAlert := sel.firing(waitLong).Is(alertSeverity, string(s.Severity)).EachOver("last_over_time", lately)
+	a.Expr = a.Expr.Unless(works.And(wasClosed.Or(hadAlert), sel.perBot()...), sel.perBot()...)
+	a.comment = "A help desk that was closed, or has had an alert, is exempt while it accepts enough requests in its office hours."
+	a.Threshold += ". After closed hours or " + waitLong + ", the help desk must still miss many requests in its office hours"
+}
