@@ -290,7 +290,7 @@ drill-alerts: $(TOOLS)/prometheus $(TOOLS)/alertmanager ## Simulate incidents an
 check-alerts: $(TOOLS)/prometheus $(TOOLS)/promtool ## Check that outages fire alerts and healthy bots do not, and print the alerts' delays and false alarms
 	CHECK_ALERTS=1 PROMETHEUS=$< PROMTOOL=$(TOOLS)/promtool $(GO) test -count=1 -timeout 60m -v -run '^Test(HealthyWeeks|OutagesAreNoticed|RestartsAreQuiet)$$' ./cmd/bot-dashboards
 	CHECK_ALERTS=1 $(GO) test -count=1 -timeout 60m -v -run '^TestSegmentAlert' ./dashboards/rules
-	CHECK_ALERTS=1 $(GO) test -count=1 -timeout 60m -v ./dashboards/rules/benchmark
+	CHECK_ALERTS=1 $(GO) test -count=1 -timeout 120m -v ./dashboards/rules/benchmark
 
 .PHONY: check-upgrade
 check-upgrade: $(TOOLS)/prometheus ## Upgrade each release while Prometheus scrapes it, and compare the series before and after

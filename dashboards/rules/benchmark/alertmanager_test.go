@@ -140,6 +140,19 @@ func (l alertList) contains(alert promtest.Alert) bool {
 	return slices.ContainsFunc(l, func(a promtest.Alert) bool { return labels.Equal(a.Labels, alert.Labels) })
 }
 
+// names returns each alert name once.
+func (l alertList) names() (names []string) {
+	for _, a := range l {
+		names = append(names, a.Name)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func (l alertList) hasName(part string) bool {
+	return slices.ContainsFunc(l, func(a promtest.Alert) bool { return strings.Contains(a.Name, part) })
+}
+
 func (l alertList) without(drop func(promtest.Alert) bool) alertList {
 	return slices.DeleteFunc(slices.Clone(l), drop)
 }

@@ -117,9 +117,7 @@ func (b healthyBot) falseAlarms(t *testing.T, loaded *promtest.Rules) (learned, 
 func (b healthyBot) notified(t *testing.T, alerts []promtest.Alert) (list alarms) {
 	for _, n := range notify(t, alerts, period{0, b.minutes}) {
 		n.log(t, fmt.Sprint(b.chatsPerDay, " chats a day"))
-		if n.reason == fired {
-			list = append(list, n.alert.Name)
-		}
+		list = append(list, n.added.names()...)
 	}
 	return list
 }

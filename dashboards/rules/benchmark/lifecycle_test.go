@@ -48,7 +48,8 @@ type goal func(sent []notification) bool
 func sends(why reason, alert string, p period) goal {
 	return func(sent []notification) bool {
 		return slices.ContainsFunc(sent, func(n notification) bool {
-			return n.reason == why && strings.Contains(n.alert.Name, alert) && p.contains(n.minute)
+			isAbout := strings.Contains(n.alert.Name, alert) || n.added.hasName(alert)
+			return n.reason == why && isAbout && p.contains(n.minute)
 		})
 	}
 }
@@ -60,8 +61,8 @@ func quietIn(alert string, p period) goal {
 func firingAt(alert string, minute int) goal {
 	return func(sent []notification) (firing bool) {
 		for _, n := range sent {
-			if n.minute <= minute && strings.Contains(n.alert.Name, alert) {
-				firing = n.reason != resolved
+			if n.minute <= minute && (n.firing.hasName(alert) || n.ended.hasName(alert)) {
+				firing = n.firing.hasName(alert)
 			}
 		}
 		return firing

@@ -22,6 +22,7 @@ var officeDesk = acceptsBetween(period{8 * hour, 18 * hour}, 0, 1, 2, 3, 4)
 // In these healthy bots, some events are missing at some times.
 var irregularBots = map[string][]change{
 	"office":              with(officeDesk),
+	"overnight queue":     with(officeDesk, queue(day, 3), onWhatsApp),
 	"office in America":   with(inTimeZone(-8*hour, officeDesk)),
 	"Sunday to Thursday":  with(acceptsBetween(period{8*hour + 30, 16*hour + 30}, 6, 0, 1, 2, 3)),
 	"clocks change":       with(during(days(0, 20), officeDesk), during(from(20*day), inTimeZone(-hour, officeDesk))),
@@ -40,7 +41,7 @@ func TestUsualGapsInEventsRaiseFewFalseAlarms(t *testing.T) {
 	if !fullRun {
 		t.Skip("takes minutes: run by make check-alerts")
 	}
-	m := monitoring{rules: loadRules(t, "EventsMissing", ""), scrapeInterval: 5, evaluationInterval: 5}
+	m := monitoring{rules: loadRules(t, deskAlerts, ""), scrapeInterval: 5, evaluationInterval: 5}
 	var bots, alarms atomic.Int64
 	t.Cleanup(func() {
 		fmt.Printf("%d bots with usual gaps in their events raise %d false alarms.\n\n", bots.Load(), alarms.Load())
@@ -57,11 +58,13 @@ func TestUsualGapsInEventsRaiseFewFalseAlarms(t *testing.T) {
 					history := m.scrapeFullBot(random, size, watched, append(with(pilot(born, 0)), changes...))
 					sent := notify(t, m.evaluate(t, history, watched).Alerts(), watched)
 					bots.Add(1)
-					for _, n := range sent {
-						if n.reason == fired {
-							alarms.Add(1)
-							fmt.Printf("%s: %s on day %d at %s\n", name, n.alert.Labels.Get("module"), n.minute/day, timeOf(n.minute).Format("Mon 15:04"))
-						}
+					// The fixed rules cannot tell a closure from an outage until they have seen it once.
+					first := slices.DeleteFunc(firstNotifications(sent), func(n notification) bool {
+						return n.alert.Name != "BotEventsMissing" && n.minute < born+week+day
+					})
+					if len(first) > 0 {
+						alarms.Add(int64(len(first)))
+						fmt.Printf("%s: %s\n", name, describeAlerts(first))
 					}
 				})
 			}

@@ -162,7 +162,7 @@ func (in *inbox) add(n notification, incident period) {
 	}
 	switch n.reason {
 	case fired:
-		in.names = append(in.names, n.alert.Name)
+		in.names = append(in.names, n.added.names()...)
 		in.alarms++
 		in.resolution = never
 		if n.minute < incident.until+hour {

@@ -18,6 +18,9 @@ import (
 // Every failure starts at 09:00 on a Tuesday, and lasts for two days.
 var outage = lasting(15*day+9*hour, 2*day)
 
+// The team watches for this long after the fix, because a chat on a messenger closes a day after its last message.
+const aftermath = 30 * hour
+
 // A failure is something that breaks completely.
 type failure struct {
 	name   string
@@ -69,6 +72,10 @@ var circumstances = []circumstance{
 	{name: "Open incident", milder: period{outage.from - 5*day, outage.from}},
 	{name: "Young", changes: with(pilot(outage.from-4*day, 0))},
 	{name: "Office hours", changes: with(officeDesk)},
+	{name: "Overnight queue", changes: with(officeDesk, queue(day, 1), onWhatsApp)},
+	{name: "Day after an LLM outage", changes: with(onWhatsApp, func(w *world) { w.apologizes = true },
+		during(lasting(outage.from-16*hour, 4*hour), llmErrorRate(0.9)))},
+	{name: "Fixed yesterday", earlier: lasting(outage.from-2*day, 26*hour)},
 	{name: "Weekly closure", changes: with(closedOnTuesdayEvenings)},
 	{name: "Open LLM incident", changes: with(during(from(outage.from-5*day), llmErrorRate(0.25)))},
 	{name: "Recent incident", milder: lasting(outage.from-2*day, 36*hour)},
@@ -95,9 +102,14 @@ var quickCells = []string{"Open incident/LLM", "Side channel/Handovers", "Steady
 var missedCells = []string{
 	"Small/New segment",          // it has 30 chats a day
 	"Weekly closure/New segment", // it has too few chats before the closure
-	"Campaign/Traffic",           // 5% of three times the usual traffic remains
-	"Variable/Healthy",           // its worst ordinary days look like outages
+	"Fixed yesterday/Segment",    // yesterday's alert still fires, so the team gets only reminders
+	"Fixed yesterday/New segment",
+	"Campaign/Traffic", // 5% of three times the usual traffic remains
+	"Variable/Healthy", // its worst ordinary days look like outages
 }
+
+// lateCells lists the cells in which an alert starts after the fix.
+var lateCells = []string{}
 
 func unchanged(*world)                   {}
 func llmErrorRate(rate float64) change   { return func(w *world) { w.llmErrors = rate } }
@@ -144,22 +156,26 @@ func TestTotalFailuresAlertInEveryCircumstance(t *testing.T) {
 }
 
 // check simulates a bot from its events to its notifications. The team must hear of the failure in time, and again on its second day.
+// No alert may start after the fix.
 func (c circumstance) check(t *testing.T, m monitoring, f failure) cell {
 	changes := append(slices.Clone(c.changes), during(c.milder, f.milder), during(c.earlier, f.fault), during(outage, f.fault))
 	random := newRandom(2, uint64(crc32.ChecksumIEEE([]byte(c.name+f.name))))
-	watched := period{outage.from - 4*hour, outage.until}
-	scraped := period{outage.from - 9*day, outage.until}
+	watched := period{outage.from - 4*hour, outage.until + aftermath}
+	scraped := period{outage.from - 9*day, watched.until}
 	history := m.scrapeFullBot(random, cmp.Or(c.chatsPerDay, 1000), scraped, changes)
 	alerts := m.evaluate(t, history, watched).Alerts()
 
+	channel := fullWorld(0, changes).channel
 	pattern := regexp.MustCompile(f.alerts)
 	describes := func(a promtest.Alert) bool {
 		isWarning := a.Labels.Get("severity") != "info"
-		return isWarning && pattern.MatchString(a.Name) && a.Labels.Get("channel") == "web" && minuteOf(a.From) >= outage.from
+		return isWarning && pattern.MatchString(a.Name) && a.Labels.Get("channel") == channel && minuteOf(a.From) >= outage.from
 	}
-	sent := slices.DeleteFunc(notify(t, alerts, watched), func(n notification) bool {
-		n.log(t, "web")
-		return !slices.ContainsFunc(n.firing, describes)
+	sent := notify(t, alerts, watched)
+	late := afterFix(firstNotifications(sent), outage.until)
+	sent = slices.DeleteFunc(sent, func(n notification) bool {
+		n.log(t, channel)
+		return n.minute >= outage.until || !slices.ContainsFunc(n.firing, describes)
 	})
 	switch {
 	case f.name == noFailure.name:
@@ -167,6 +183,8 @@ func (c circumstance) check(t *testing.T, m monitoring, f failure) cell {
 	case len(sent) == 0:
 		return cell{"never", false}
 	}
+
+	checkGoal(t, len(late) == 0, slices.Contains(lateCells, c.name+"/"+f.name), "after the fix: "+describeAlerts(late))
 
 	delay := sent[0].minute - outage.from
 	limit := f.within
