@@ -211,5 +211,8 @@ func TestRelearnKnowsEveryAlertThatReadsABaseline(t *testing.T) {
 		}
 	}
 	want["BotEventsMissing"] = collectors.MissingEvents // it reads several baselines
+	for _, name := range []string{"BotHandoverWaitLong", "BotHandoverUnanswered", "BotCSATResponseCollapsed"} {
+		delete(want, name) // it has no learned rule, and only earlier observations can exempt a bot from it
+	}
 	require.Equal(t, want, kpiOfAlert)
 }
