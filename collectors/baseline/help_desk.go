@@ -3,6 +3,7 @@ package baseline
 import "math"
 
 // The profile of a [Spec.Queue] has the requests and the acceptances of each hour, so it shows the help desk's office hours.
+// In its samples, the size counts the requests, and the failures count the acceptances.
 
 // acceptsNothing reports whether an hour has no acceptances, apart from a few just after closing time.
 func (p *Profile) acceptsNothing(hour int64) bool {
@@ -30,10 +31,19 @@ func (p *Profile) isUnattended(hour int64) bool {
 // week. The clocks may have changed since then.
 func (p *Profile) isUsuallyClosed(hour int64) bool {
 	earlier := hour - hoursPerWeek
+	for earlier-hoursPerWeek > p.firstHour() && p.workedBefore(hour) && !p.workedBefore(earlier) { // that day was a holiday
+		earlier -= hoursPerWeek
+	}
 	if earlier <= p.firstHour() {
 		earlier = hour - hoursPerDay
 	}
 	return p.isUnattended(earlier) || p.isUnattended(earlier-1) || p.isUnattended(earlier+1)
+}
+
+// workedBefore reports whether the desk accepted requests shortly before an hour.
+func (p *Profile) workedBefore(hour int64) bool {
+	const hours = 6
+	return p.during(hour-hours, hour).failures > 0
 }
 
 // hasExpectedBacklog reports whether the desk is closed as usual, or is working off the requests of that time or of an incident.
@@ -44,7 +54,7 @@ func (s *Subject) hasExpectedBacklog(minute int64) bool {
 	for opened := hour + 1; opened > hour-maxHours; opened-- {
 		const recentHours = 2
 		recent := p.during(max(opened, hour-recentHours), hour+1)
-		isCatchingUp := recent.failures > recent.size+math.Sqrt(recent.size) // the failures of this profile are acceptances
+		isCatchingUp := recent.failures > recent.size+math.Sqrt(recent.size)
 		if isCatchingUp && opened == p.firstHour() {
 			return true
 		}

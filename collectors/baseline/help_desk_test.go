@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"maps"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -69,4 +70,12 @@ func TestRecentAcceptancesCoverOnlyOfficeHours(t *testing.T) {
 			assert.InDelta(t, c.want, officeDesk(c.hour, c.accepted).Recent(atHour(learned+c.hour)), 1e-9)
 		})
 	}
+}
+
+func TestLastWeeksHolidayDoesNotExcuseAnOutage(t *testing.T) {
+	accepted := inHours(-hoursPerWeek, -hoursPerWeek+24, 0)
+	assert.InDelta(t, 0.9, officeDesk(23, accepted).Recent(atHour(learned+23)), 1e-9, "closed as usual")
+
+	maps.Copy(accepted, inHours(12, 18, 0))
+	assert.Zero(t, officeDesk(23, accepted).Recent(atHour(learned+23)), "failed at noon")
 }
