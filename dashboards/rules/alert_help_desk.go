@@ -11,7 +11,7 @@ const (
 // unlessBacklog removes the help desks whose long waits come from a time in which they were closed, or from an outage that has alerted.
 func (sel selection) unlessBacklog(a *Alert) {
 	a.Expr = sel.unlessExempt(a.Expr, collectors.AcceptancesBaseline)
-	outage := sel.firing(waitLong).Is(alertWindow, "now").Is(alertSeverity, string(sel.settings.common().Severity))
+	outage := sel.firing(waitLong).Is(alertWindow, "now").Is(alertSeverity, sel.settings.common().Severity)
 	a.Expr = a.Expr.Unless(outage.EachOver("last_over_time", hour.window()), sel.perBot()...)
 	a.Threshold += ". It does not fire while the help desk works off the requests of its closed hours, or of an outage that has alerted"
 	a.comment = "Waits do not count just after the help desk has opened as usual, or after an outage that has alerted."
@@ -32,7 +32,7 @@ func (sel selection) unlessDeskWorks(a *Alert, s Share) {
 	}
 	lately := (a.period + day).window()
 	wasClosed := acceptances.series(sel.scope, collectors.ThresholdApplies).EachOver("min_over_time", lately).Where("==", 0)
-	hadAlert := sel.firing(waitLong).Is(alertSeverity, string(s.Severity)).EachOver("last_over_time", lately)
+	hadAlert := sel.firing(waitLong).Is(alertSeverity, s.Severity).EachOver("last_over_time", lately)
 	a.Expr = a.Expr.Unless(works.And(wasClosed.Or(hadAlert), sel.perBot()...), sel.perBot()...)
 	a.comment = "A help desk that was closed, or has had an alert, is exempt while it accepts enough requests in its office hours."
 	a.Threshold += ". After closed hours or " + waitLong + ", the help desk must still miss many requests in its office hours"

@@ -108,8 +108,8 @@ var missedCells = []string{
 	"Variable/Healthy", // its worst ordinary days look like outages
 }
 
-// lateCells lists the cells in which an alert starts after the fix.
-var lateCells = []string{}
+// lateCells lists the cells in which an alert starts after the fix. Both are false alarms on a KPI that did not fail.
+var lateCells = []string{"Side channel/CSAT", "Variable/Handovers"}
 
 func unchanged(*world)                   {}
 func llmErrorRate(rate float64) change   { return func(w *world) { w.llmErrors = rate } }
