@@ -8,9 +8,12 @@ const (
 	maxMissedShare = 0.5 // the default threshold of BotHandoverUnanswered
 )
 
+// deskHours adapts the fixed rules on handover requests to office hours.
+type deskHours struct{ acceptances *collectors.Baseline }
+
 // unlessBacklog removes the help desks whose long waits come from a time in which they were closed, or from an outage that has alerted.
-func (sel selection) unlessBacklog(a *Alert) {
-	a.Expr = sel.unlessExempt(a.Expr, collectors.AcceptancesBaseline)
+func (d deskHours) unlessBacklog(sel selection, a *Alert) {
+	a.Expr = sel.unlessExempt(a.Expr, d.acceptances)
 	outage := sel.firing(waitLong).Is(alertWindow, "now").Is(alertSeverity, sel.settings.common().Severity)
 	a.Expr = a.Expr.Unless(outage.EachOver("last_over_time", hour.window()), sel.perBot()...)
 	a.Threshold += ". It does not fire while the help desk works off the requests of its closed hours, or of an outage that has alerted"
@@ -18,13 +21,13 @@ func (sel selection) unlessBacklog(a *Alert) {
 	a.KeepFiring = hour // a slow desk hovers around the minimum count
 }
 
-// unlessDeskWorks removes the help desks that accept enough requests in their office hours, if they were closed or had an alert
+// unlessWorking removes the help desks that accept enough requests in their office hours, if they were closed or had an alert
 // lately. A request can count as missed a day after it was made, so "lately" is a day more than the window.
-func (sel selection) unlessDeskWorks(a *Alert, s Share) {
+func (d deskHours) unlessWorking(sel selection, a *Alert, s Share) {
 	if s.Above < maxMissedShare { // a stricter threshold is a target for all requests
 		return
 	}
-	acceptances := incidentAlert{baseline: collectors.AcceptancesBaseline}
+	acceptances := incidentAlert{baseline: d.acceptances}
 	recent := lastKnown(acceptances.series(sel.scope, collectors.RecentRate).Each().Aggregate("avg", sel.perBot()...))
 	works := recent.Where(">", round(1-hysteresis*s.Above))
 	if s.Standalone || s.Severity == critical { // no other alert reports a desk that does not open
