@@ -126,7 +126,8 @@ func addRareRejections(sel selection, a *Alert, s Share) {
 	rejected := sel.scope.Of(collectors.EventsRejected).Is(eventKind, "").Increase(w).Sum(sel.perInstallation()...)
 	total := rejected.Where("<", defaults.MinCount).Func("clamp_max", maxPerWindow).Over("sum_over_time", period.window(), w)
 	strays := promql.Number(strayShare).Mul(sel.count(collectors.All(collectors.Events), period, 0))
-	a.Expr = a.Expr.Or(total.Where(">=", defaults.MinCount).Compare(">", strays).Func("sgn")) // Their rejection rate is 100%.
+	// Their rejection rate is 100%. In VictoriaMetrics, sgn would also give a result if the comparisons have none.
+	a.Expr = a.Expr.Or(total.Where(">=", defaults.MinCount).Compare(">", strays).Func("clamp_max", 1))
 	a.comment = "The last part finds rare messages of unknown type, and leaves out bursts."
 	a.Threshold += ". Messages of unknown type can also be spread over " + period.String()
 	// Without an event type, the texts cannot tell which period has fired.

@@ -832,9 +832,9 @@ spec:
               or sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
               > on (cluster, namespace, job) group_left () 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[30m]))
             ) > 0.1
-            or sgn(
+            or clamp_max(
               sum_over_time(clamp_max(sum by (cluster, namespace, job) (increase(bot_events_rejected_total{kind=""}[30m])) < 10, 2)[12h:30m]) >= 10
-              > 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[12h]))
+              > 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[12h])), 1
             )
           for: 5m
           labels:
