@@ -73,6 +73,9 @@ func (spec *Spec) provenRate(weeks []*lesson, hour int) float64 {
 		return 0
 	}
 	slices.Reverse(rates)
+	if spec.Queue && len(rates) > 2 && isSingleGap(max(rates[0], rates[1]), rates[2]) { // such as Christmas and New Year's Day
+		rates = rates[1:]
+	}
 	return usualOfWeeks(rates)
 }
 
