@@ -28,15 +28,19 @@ func (d deskHours) unlessWorking(sel selection, a *Alert, s Share) {
 		return
 	}
 	acceptances := incidentAlert{baseline: d.acceptances}
-	recent := lastKnown(acceptances.series(sel.scope, collectors.RecentRate).Each().Aggregate("avg", sel.perBot()...))
+	accepted := acceptances.series(sel.scope, collectors.RecentRate)
+	recent := lastKnown(accepted.Each().Aggregate("avg", sel.perBot()...))
 	works := recent.Where(">", round(1-hysteresis*s.Above))
 	if s.Standalone || s.Severity == critical { // no other alert reports a desk that does not open
 		works = works.Unless(acceptances.series(sel.scope, collectors.BaselineDeviation).Each().Where(">=", 1), sel.perBot()...)
 	}
 	lately := (a.period + day).window()
 	wasClosed := acceptances.series(sel.scope, collectors.ThresholdApplies).EachOver("min_over_time", lately).Where("==", 0)
-	hadAlert := sel.firing(waitLong).Is(alertSeverity, s.Severity).EachOver("last_over_time", lately)
-	a.Expr = a.Expr.Unless(works.And(wasClosed.Or(hadAlert), sel.perBot()...), sel.perBot()...)
-	a.comment = "A help desk that was closed, or has had an alert, is exempt while it accepts enough requests in its office hours."
-	a.Threshold += ". After closed hours or " + waitLong + ", the help desk must still miss many requests in its office hours"
+	// A bad time must be forgotten before its alert is. The rate is also 0 without requests.
+	missedMost := accepted.EachOver("min_over_time", (a.period+day/2).window()).Where(">", 0).Where("<", round(1-s.Above))
+	deskAlerts := sel.firing(waitLong, unanswered, "BotEventsMissing").Is(alertModule, "handover").Is(alertSeverity, s.Severity)
+	isExcused := wasClosed.Unless(missedMost).Or(deskAlerts.EachOver("last_over_time", lately))
+	a.Expr = a.Expr.Unless(works.And(isExcused, sel.perBot()...), sel.perBot()...)
+	a.comment = "A help desk that works now is exempt if it missed the requests while it was closed, or has had an alert."
+	a.Threshold += ". Requests outside office hours do not fire it, and neither does a problem that has alerted and is over"
 }

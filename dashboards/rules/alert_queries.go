@@ -98,16 +98,17 @@ var (
 	alertWindow   = metric.Label{Name: "window"}
 	alertBaseline = metric.Label{Name: "baseline"}
 	alertSeverity = metric.Label{Name: "severity"}
+	alertModule   = metric.Label{Name: "module"}
 	alertSeries   = &metric.Def{Name: "ALERTS", Type: metric.TypeGauge, Labels: []metric.Label{
-		metric.Bot, metric.Channel, alertName, alertState, alertWindow, alertBaseline, alertSeverity,
+		metric.Bot, metric.Channel, alertName, alertState, alertWindow, alertBaseline, alertSeverity, alertModule,
 		collectors.Tool, collectors.Evaluator, collectors.Segment, segmentOutcome,
 	}}
 )
 
-// firing selects the firing alerts with a name. They have only the target labels of their installation.
-func (sel selection) firing(name string) promql.Selector {
+// firing selects the firing alerts with one of the names. They have only the target labels of their installation.
+func (sel selection) firing(names ...string) promql.Selector {
 	scope := promql.Scope{BotChannel: sel.scope.BotChannel, Installation: sel.scope.Installation}
-	return scope.Of(alertSeries).Is(alertName, name).Is(alertState, "firing")
+	return scope.Of(alertSeries).Is(alertName, names...).Is(alertState, "firing")
 }
 
 // wasFiring returns the alerts of a selector that fired in the last hour. Unlike the current value of ALERTS, they

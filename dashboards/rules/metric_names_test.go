@@ -19,7 +19,7 @@ import (
 // of enum labels.
 func knownNames(t *testing.T) map[string][]string {
 	t.Helper()
-	known := map[string][]string{"up": {}, "ALERTS": {"alertname", "alertstate", "bot", "channel", "severity", "job", "window", "baseline", "tool", "segment", "outcome"}}
+	known := map[string][]string{"up": {}, "ALERTS": {"alertname", "alertstate", "bot", "channel", "severity", "job", "module", "window", "baseline", "tool", "segment", "outcome"}}
 	defs := append(slices.Concat(self.Defs(), self.Embedded(), self.Receiver(), collectors.BaselineMetrics), self.ResidentMemory, self.MemoryLimit, self.CPU, self.StartTime)
 	for _, m := range collectors.Catalog() {
 		defs = append(defs, m.Defs...)

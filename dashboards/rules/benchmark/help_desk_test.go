@@ -5,6 +5,9 @@ import (
 	"hash/crc32"
 	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 const deskAlerts = "EventsMissing|HandoverWait|Unanswered"
@@ -79,4 +82,28 @@ func TestHelpDeskAlertsOnlyWhileItHasAProblem(t *testing.T) {
 			})
 		}
 	}
+}
+
+func deskNotifications(t *testing.T, simulated, watched period, changes ...change) []notification {
+	m := monitoring{rules: loadRules(t, deskAlerts, ""), scrapeInterval: 4, evaluationInterval: 4}
+	history := m.scrapeFullBot(newRandom(6, 0), 500, simulated, append(with(handoverRate(0.4), officeDesk), changes...))
+	return firstNotifications(notify(t, m.evaluate(t, history, watched).Alerts(), watched))
+}
+
+// On WhatsApp, a request counts as missed only a day later, when the desk works again.
+func TestMissedRequestsAlertAfterAFixIfNothingElseHas(t *testing.T) {
+	t.Parallel()
+	fewAtNight := func(w *world) { w.handovers *= max(w.accepted, 0.2) }
+	rush := during(lasting(15*day+8*hour, 6*hour), trafficTimes(5), acceptedShare(0.3))
+	first := deskNotifications(t, days(4, 18), days(14, 18), onWhatsApp, fewAtNight, rush)
+	require.Len(t, first, 1, describeAlerts(first))
+	assert.Equal(t, "BotHandoverUnanswered", first[0].alert.Name)
+}
+
+func TestDeskThatDoesNotOpenAlertsAfterTwoHolidaysOnThatWeekday(t *testing.T) {
+	t.Parallel()
+	closedOn := func(d int) change { return during(days(d, d+1), acceptedShare(0)) }
+	first := deskNotifications(t, days(0, 30), days(28, 30), closedOn(15), closedOn(22), closedOn(29))
+	require.Len(t, first, 1, describeAlerts(first))
+	assert.True(t, lasting(29*day+8*hour, 6*hour).contains(first[0].minute), describeAlerts(first))
 }

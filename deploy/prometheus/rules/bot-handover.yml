@@ -112,7 +112,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: a user has been waiting {{ $value | humanizeDuration }} for a human agent (threshold 10 minutes).'
       # Fires if the missed handover rate in the last 1d is above 50%.
-      # A help desk that was closed, or has had an alert, is exempt while it accepts enough requests in its office hours.
+      # A help desk that works now is exempt if it missed the requests while it was closed, or has had an alert.
       - alert: BotHandoverUnanswered
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d]))
@@ -124,7 +124,8 @@ groups:
             last_over_time(avg by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="acceptances"})[6h:1m]) > 0.575
             and on (cluster, namespace, job, bot, channel) (
               min_over_time(bot_threshold_applies{kpi="acceptances"}[2d]) == 0
-              or last_over_time(ALERTS{alertname="BotHandoverWaitLong",alertstate="firing",severity="warning"}[2d])
+              unless min_over_time(bot_recent_rate{kpi="acceptances"}[36h]) > 0 < 0.5
+              or last_over_time(ALERTS{alertname=~"BotHandoverWaitLong|BotHandoverUnanswered|BotEventsMissing",alertstate="firing",module="handover",severity="warning"}[2d])
             )
           )
         for: 15m

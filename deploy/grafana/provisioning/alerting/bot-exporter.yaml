@@ -378,7 +378,8 @@ groups:
                 and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d)) > 0
                 unless on (cluster, namespace, job, bot, channel) (last_over_time(avg by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="acceptances"})[6h:1m]) > 0.575
                 and on (cluster, namespace, job, bot, channel) (min_over_time(bot_threshold_applies{kpi="acceptances"}[2d]) == 0
-                or last_over_time(ALERTS{alertname="BotHandoverWaitLong",alertstate="firing",severity="warning"}[2d])))
+                unless min_over_time(bot_recent_rate{kpi="acceptances"}[36h]) > 0 < 0.5
+                or last_over_time(ALERTS{alertname=~"BotHandoverWaitLong|BotHandoverUnanswered|BotEventsMissing",alertstate="firing",module="handover",severity="warning"}[2d])))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
