@@ -14,6 +14,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
+	"github.com/bot-exporter/bot-exporter/exporter/incident"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -69,6 +70,8 @@ type Options struct {
 
 	Storage       func() *StorageProblem    // returns the embedded NATS server's shortage of storage, or nil; may be nil
 	RejectedReads func() map[string]float64 // counts the GET and HEAD requests that the receiver rejected, by reason; may be nil
+
+	Cause func(incident.Subject) incident.Cause // returns the likely cause of an open incident; may be nil
 }
 
 // Handler returns the handler for /metrics, the health checks, the status page, the report, the current

@@ -1,0 +1,76 @@
+// Package incident reads the open incidents from the gauges of the detector, for the web pages and for the search for causes.
+package incident
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
+
+// Subject holds the label values of a series of a gauge such as [collectors.IncidentStart].
+type Subject struct{ Bot, Channel, KPI, Tool, Segment, Outcome, Evaluator, Direction string }
+
+// Incident is a time in which a KPI differs from its usual value.
+type Incident struct {
+	Subject
+	Since                         time.Time // a worsening moves the start forward
+	Recovering                    time.Time // zero unless a recovery has begun
+	Observations, Observed, Usual float64   // the last two are averages
+	Explained                     bool      // by another incident
+}
+
+// Cause is the likely cause of an incident. It has no chat or user IDs. The zero value means that nothing is known.
+type Cause struct {
+	Name     string // such as `topic "returns"`; empty if no single cause stands out
+	Evidence string // a sentence with figures
+}
+
+// Open returns the incidents that a scrape at the given time would show, the oldest first.
+func Open(set *collectors.Set, now time.Time) (open []Incident) {
+	set.AnticipateIncidents(now.UnixNano())
+	families := set.Families()
+	observations := ReadGauge(families, collectors.IncidentObservations, now)
+	observed := ReadGauge(families, collectors.IncidentObserved, now)
+	expected := ReadGauge(families, collectors.IncidentExpected, now)
+	explained := ReadGauge(families, collectors.IncidentExplained, now)
+	recovery := ReadGauge(families, collectors.IncidentRecovery, now)
+	for s, start := range ReadGauge(families, collectors.IncidentStart, now) {
+		if start == 0 {
+			continue
+		}
+		n := observations[s]
+		i := Incident{
+			Subject: s, Since: time.Unix(int64(start), 0).UTC(),
+			Observations: n, Observed: observed[s] / n, Usual: expected[s] / n, Explained: explained[s] > 0,
+		}
+		if recovery[s] > 0 {
+			i.Recovering = time.Unix(int64(recovery[s]), 0).UTC()
+		}
+		open = append(open, i)
+	}
+	slices.SortFunc(open, func(a, b Incident) int {
+		if order := a.Since.Compare(b.Since); order != 0 {
+			return order
+		}
+		return cmp.Compare(fmt.Sprint(a.Subject), fmt.Sprint(b.Subject))
+	})
+	return open
+}
+
+// ReadGauge returns the values of one of the detector's gauges.
+func ReadGauge(families []metric.Family, d *metric.Def, now time.Time) map[Subject]float64 {
+	values := map[Subject]float64{}
+	for _, f := range families {
+		if s, ok := f.(metric.Scalars); ok && f.Def() == d {
+			for i, v := range s.Read(nil, now.UnixNano()) {
+				l := append(f.Labels(nil, i), "") // not every gauge has a direction
+				values[Subject{l[0], l[1], l[2], l[3], l[4], l[5], l[6], l[7]}] = v
+			}
+		}
+	}
+	return values
+}
