@@ -86,7 +86,7 @@ func (i incidentAlert) rule(sel selection, a Alert) Alert {
 	}
 	a.Summary = i.prefix + i.problem + "."
 	a.whyStart = i.whyStart(sel.builder)
-	a.facts = i.facts(sel.builder)
+	a.facts = i.facts(sel.builder) + i.likelyCause(sel.builder)
 	a.linkStart = i.linkStart(sel.builder, a.Range())
 	return a
 }
