@@ -118,6 +118,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		return err
 	}
 
+	d.startCauseSearch(ctx, background, eng)
 	fill := d.configurePages(eng, store)
 	health := combinedHealth{eng, d.broker}
 	server, listening := d.startWebServer(ctx, background, health)

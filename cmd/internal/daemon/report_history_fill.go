@@ -9,6 +9,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/throttle"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
@@ -59,7 +60,7 @@ func (f *historyFill) run(ctx context.Context, attempted func()) {
 		}
 		attempted()
 		switch {
-		case errors.Is(err, errNotEnoughMemory):
+		case errors.Is(err, throttle.ErrMemory):
 			f.log.Warn(fillFailed+"; to try again, restart the exporter with a higher GOMEMLIMIT", "err", err)
 			return
 		case err != nil:

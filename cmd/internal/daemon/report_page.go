@@ -21,7 +21,8 @@ type reportFlags struct {
 
 func addReportFlags(c cli.FlagSet) *reportFlags {
 	f := &reportFlags{}
-	c.Flag("web.report", "Serve the KPI report at /report. Use --no-web.report to disable the page.").Default("true").BoolVar(&f.enabled)
+	c.Flag("web.report", "Serve the KPI report at /report, and search for the causes of incidents. Both read the stream again. "+
+		"Use --no-web.report to disable them.").Default("true").BoolVar(&f.enabled)
 	f.prometheus = reportcmd.AddPrometheusFlags(c, "URL of the Prometheus server from which /report reads the KPIs, such as "+
 		"http://prometheus:9090. By default, /report reads the history that the exporter keeps under --storage.path.")
 	return f

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/throttle"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
@@ -74,7 +75,7 @@ func TestReplayForAReportIsLimited(t *testing.T) {
 	t.Run("reading stops near the memory limit", func(t *testing.T) {
 		defer debug.SetMemoryLimit(debug.SetMemoryLimit(1 << 20))
 		replayed(events, "61m")
-		require.Contains(t, logged.String(), errNotEnoughMemory.Error())
+		require.Contains(t, logged.String(), throttle.ErrMemory.Error())
 	})
 	t.Run("why is not suggested for expired events", func(t *testing.T) {
 		info, err := js.StreamInfo("EVENTS")

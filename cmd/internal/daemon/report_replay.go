@@ -4,13 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime"
-	"runtime/metrics"
-	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/reportcmd"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/throttle"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
@@ -18,19 +16,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-const (
-	// maxReportMessages is the size of the largest stream that /report replays. A replay builds a second
-	// copy of the state for each user. If every event has a new user, that copy needs 220 MB, which fits
-	// next to the exporter's own copy in the Helm chart's default memory limit of 1 GiB.
-	maxReportMessages = 2_000_000
-	// maxReportHeapShare is the share of GOMEMLIMIT that the live heap may reach during a replay. It
-	// protects an exporter whose own state leaves no room for a second copy.
-	maxReportHeapShare = 0.7
-	// backlogMessages is the number of unprocessed messages above which a replay slows down.
-	backlogMessages = 1000
-)
-
-var errNotEnoughMemory = errors.New("the exporter came close to its memory limit")
+// maxReportMessages is the size of the largest stream that /report replays. A replay builds a second
+// copy of the state for each user. If every event has a new user, that copy needs 220 MB, which fits
+// next to the exporter's own copy in the Helm chart's default memory limit of 1 GiB.
+const maxReportMessages = 2_000_000
 
 // streamReader reads the stream a second time, next to the engine.
 type streamReader struct {
@@ -60,18 +49,7 @@ func (s *streamReader) extent(ctx context.Context) (stream.Extent, error) {
 // events returns the stream as a source that leaves time and memory for the engine. It calls cancel if memory runs
 // short. o.Progress must be set.
 func (s *streamReader) events(cancel context.CancelCauseFunc, period report.Period, o count.StreamOptions) *report.Events {
-	heap := newHeapGuard()
-	resumed := time.Now()
-	progress := o.Progress
-	o.Progress = func(done, all uint64) {
-		progress(done, all)
-		if heap.exceeded() {
-			cancel(errNotEnoughMemory)
-		}
-		time.Sleep(replayPause(s.engine.Status(), time.Since(resumed)))
-		runtime.Gosched() // Let counting and scrapes run.
-		resumed = time.Now()
-	}
+	o.Progress = throttle.Progress(s.engine, cancel, o.Progress)
 	return reportcmd.StreamSource(s.engine.ConfiguredSettings(), s.nats, s.source, period, o)
 }
 
@@ -92,33 +70,4 @@ func (s *streamReader) replay(ctx context.Context, o report.Options, progress fu
 func (s *streamReader) knownSenders() (senders collectors.Senders) {
 	s.engine.Read(func(set *collectors.Set) { senders = report.SendersIn(set.Families()) })
 	return senders
-}
-
-// replayPause returns the pause between two batches of a replay. While the engine has a backlog, the
-// replay pauses for as long as it has worked.
-func replayPause(eng engine.Status, worked time.Duration) time.Duration {
-	const maxPause = 100 * time.Millisecond
-	if eng.Pending > backlogMessages {
-		return min(worked, maxPause)
-	}
-	return 0
-}
-
-// heapGuard detects that the live heap has come close to GOMEMLIMIT.
-type heapGuard []metrics.Sample
-
-func newHeapGuard() heapGuard {
-	return heapGuard{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/gomemlimit:bytes"}}
-}
-
-func (g heapGuard) exceeded() bool {
-	tooLarge := func() bool {
-		metrics.Read(g)
-		return float64(g[0].Value.Uint64()) > maxReportHeapShare*float64(g[1].Value.Uint64())
-	}
-	if !tooLarge() {
-		return false
-	}
-	runtime.GC() // The last measurement may include the state of an earlier report.
-	return tooLarge()
 }

@@ -3,16 +3,12 @@ package daemon
 import (
 	"fmt"
 	"io"
-	"runtime"
-	"runtime/debug"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
-	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
@@ -32,28 +28,6 @@ func TestStreamWithoutValidEventsIsNoReadFailure(t *testing.T) {
 	assert.False(t, isReadFailure(nil))
 	assert.False(t, isReadFailure(fmt.Errorf("stream: %w", input.ErrNoValidEvents)))
 	assert.True(t, isReadFailure(io.EOF))
-}
-
-func TestReplayPausesOnlyWhileTheEngineHasABacklog(t *testing.T) {
-	assert.Zero(t, replayPause(engine.Status{Pending: 1000}, time.Second))
-	assert.Equal(t, 7*time.Millisecond, replayPause(engine.Status{Pending: 1001}, 7*time.Millisecond))
-	assert.Equal(t, 100*time.Millisecond, replayPause(engine.Status{Pending: 1001}, time.Second))
-}
-
-func TestReplayMayUseSeventyPercentOfTheMemoryLimit(t *testing.T) {
-	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
-	ballast := make([]byte, 64<<20) // It makes other changes to the heap negligible.
-	runtime.GC()
-	runtime.GC() // The second collection empties the pools.
-	live := int64(runtimeMetric("/gc/heap/live:bytes"))
-	debug.SetMemoryLimit(live * 100 / 65)
-	forced := runtimeMetric("/gc/cycles/forced:gc-cycles")
-	assert.False(t, newHeapGuard().exceeded())
-	assert.Equal(t, forced, runtimeMetric("/gc/cycles/forced:gc-cycles"), "a small heap needs no collection")
-	debug.SetMemoryLimit(live * 100 / 75)
-	assert.True(t, newHeapGuard().exceeded())
-	runtime.KeepAlive(ballast)
-	assert.False(t, newHeapGuard().exceeded(), "garbage does not count")
 }
 
 func TestReplayOfOnlyRejectedEventsHasNoData(t *testing.T) {

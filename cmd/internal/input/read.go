@@ -107,7 +107,7 @@ func (in *Events) readStream(ctx context.Context, set *collectors.Set, o ReadOpt
 		return ReadResult{}, err
 	}
 	defer disconnect()
-	if in.Config.Mapping != nil && len(o.Ranges) > 0 {
+	if in.Config.Mapping != nil && len(o.Ranges) > 0 && o.MaxMessages == 0 { // The history can be the whole stream.
 		o.ChatHistory = in.Config.KPIs.Session.OriginRetention()
 	}
 	counted, err := count.Stream(ctx, in.Config, set, source, in.Log.Logger, o.StreamOptions)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
@@ -26,6 +27,7 @@ type readScope struct {
 	span                  timetext.TimeRange // either end may be zero
 	bot, channel, segment string
 	maxEvents             uint64 // 0 chooses the budget automatically
+	limits                count.StreamOptions
 }
 
 func addMaxEventsFlag(cmd *kingpin.CmdClause) *uint64 {
@@ -40,6 +42,12 @@ type casesRead struct {
 	cases    *Cases
 	set      *collectors.Set // has fed the cases
 	coverage coverage
+}
+
+// ReadBot reads the cases of a bot from about in.Budget events, for a problem that began at the given time.
+func ReadBot(ctx context.Context, in *input.Events, q *Question, bot string, since time.Time, limits count.StreamOptions) (*Cases, error) {
+	read, err := readCases(ctx, in, q, readScope{span: timetext.TimeRange{From: since}, bot: bot, maxEvents: in.Budget, limits: limits})
+	return read.cases, err
 }
 
 // readCases reads the events that a question needs.
@@ -75,7 +83,7 @@ func readSample(ctx context.Context, in *input.Events, q *Question, scope readSc
 	cases.Segment = scope.segment
 	cases.Periods = sample.Periods
 	cases.Until = scope.span.To
-	part := input.ReadOptions{Extent: sample.extent, UntilNow: true}
+	part := input.ReadOptions{StreamOptions: scope.limits, Extent: sample.extent, UntilNow: true}
 	part.Ranges = sample.Ranges
 	part.Scope = in.ScopeOfChats(timetext.TimeRange{To: scope.span.To}, 0) // the chats before --from are the baseline
 	read, err := in.Read(ctx, set, part)

@@ -28,11 +28,11 @@ type StreamOptions struct {
 	// a message was stored, so later messages cannot change their values up to that time.
 	Until time.Time
 	// MaxMessages is the size of the largest stream to read. For a larger stream, Stream returns a
-	// *TooLargeError without reading any message.
+	// *TooLargeError without reading any message. With Ranges, it limits the messages that are read instead.
 	MaxMessages uint64
 	// Ranges restricts the read to the messages that were stored in these ranges, which must be in
 	// ascending order. A zero To is the end of the stream. The source must be a stream.Seeker, and
-	// Until and MaxMessages must not be set. Chats that cross the edge of a range are incomplete, so
+	// Until must not be set. Chats that cross the edge of a range are incomplete, so
 	// the caller must read a margin around the periods that it analyzes.
 	Ranges []timetext.TimeRange
 	// ChatHistory is how far before each of the Ranges to look for the chats that its events inherit from. Those
@@ -183,6 +183,9 @@ func (s *streamReader) applyMessages(ctx context.Context, info stream.Info) erro
 			if !s.Until.IsZero() && time.Unix(0, s.set.Clock()).After(s.Until) {
 				return nil
 			}
+		}
+		if s.MaxMessages > 0 && len(s.Ranges) > 0 && s.position.Count > s.MaxMessages {
+			return &TooLargeError{s.total}
 		}
 		if s.Progress != nil {
 			s.Progress(s.position.Seq-s.skipped, s.total)

@@ -1,0 +1,23 @@
+package daemon
+
+import (
+	"context"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/causes"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
+)
+
+// startCauseSearch looks for the causes of open incidents, unless --no-web.report has turned off all replays.
+func (d *daemon) startCauseSearch(ctx context.Context, background *tasks, eng *engine.Engine) {
+	if !d.report.enabled {
+		return
+	}
+	stream := d.newStreamReader(eng)
+	events := input.Events{Config: eng.ConfiguredSettings(), NATS: stream.nats, Stream: stream.source}
+	events.NATS.Name = "bot-exporter causes"
+	finder := causes.New(causes.Config{Engine: eng, Events: events, Log: d.log.Logger})
+	eng.Registry().MustRegister(finder)
+	d.webOptions.Cause = finder.Cause
+	background.Go(func() { finder.Run(ctx) })
+}
