@@ -324,7 +324,7 @@ func join(a Expr, op string, b Expr, prec precedence) Expr {
 	left := a.operand(prec, false)
 	right := b.operand(prec, true)
 	space := " "
-	if !a.scalar && !b.scalar && len(left+right) > maxLineLength {
+	if !a.scalar && !b.scalar && len(left+right) >= maxLineLength {
 		space = "\n"
 	}
 	defs := slices.Clone(a.defs)

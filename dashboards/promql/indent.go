@@ -7,7 +7,7 @@ import (
 )
 
 // Indent shows the nesting of a query that spans several lines. It moves the content of each pair of
-// parentheses that contains a line break to indented lines of its own.
+// parentheses that is long or contains a line break to indented lines of its own.
 func Indent(query string) string {
 	open := []string{""} // the text so far at each level of nesting
 	lexer := parser.Lex(query)
@@ -35,7 +35,8 @@ func Indent(query string) string {
 }
 
 func parenthesize(text string) string {
-	if !strings.Contains(text, "\n") {
+	const maxLength = 155
+	if !strings.Contains(text, "\n") && len(text) <= maxLength {
 		return "(" + text + ")"
 	}
 	return "(\n  " + strings.ReplaceAll(text, "\n", "\n  ") + "\n)"

@@ -34,21 +34,24 @@ type Alert struct {
 	Summary     string
 	Description string
 	Cause       string         // template that reports the likely cause; omitted in Grafana, whose templates cannot run queries
+	CauseKPI    string         // selects the series in which the exporter reports the likely cause, if there are any
 	Dashboard   []metric.Label // labels that the dashboard link selects; defaults to job, plus bot and channel if present
 
 	// Meaning and Threshold describe the alert in the generated documentation. Meaning consists of
 	// whole sentences, and Threshold completes the sentence "The alert fires if".
 	Meaning, Threshold string
 
-	expr      string
-	comment   string    // follows the condition in the comment above the rule
-	facts     string    // replaces Summary in Prometheus, whose templates can run queries
-	linkStart string    // template for the start of the dashboard link's time range
-	shortest  Duration  // the shortest window of a rule that has several
-	pending   *Duration // replaces the setting "for"
+	expr       string
+	comment    string    // follows the condition in the comment above the rule
+	facts      string    // replaces Summary in Prometheus, whose templates can run queries
+	summaryEnd string    // follows the summary in Prometheus
+	linkStart  string    // template for the start of the dashboard link's time range
+	shortest   Duration  // the shortest window of a rule that has several
+	pending    *Duration // replaces the setting "for"
 
 	suggestsWhy bool   // the description ends with a "bot-exporter why" command
-	whyStart    string // template command for the query of that command's --from; see incidentAlert.whyStart
+	whyStart    string // starts the template block that finds that command's --from; see incidentAlert.whyStart
+	allChannels bool   // that command has no --channel
 }
 
 // PanelKey identifies the rules that one panel shows. An alert can have rules in several modules.

@@ -199,7 +199,7 @@ func (c Config) spending(b Budget) spending {
 // queryTemplate returns an alert annotation template that runs a query. It expands to the given
 // text if the query has a result, and to nothing otherwise.
 func queryTemplate(e promql.Expr, then string) string {
-	return "{{ with query `" + strings.ReplaceAll(mustPromQL(e), "`", `\x60`) + "` }}" + then + "{{ end }}"
+	return "{{ with query `" + strings.NewReplacer("`", `\x60`, "\n", " ").Replace(mustPromQL(e)) + "` }}" + then + "{{ end }}"
 }
 
 // details returns an annotation template that reports the most expensive model and warns if many

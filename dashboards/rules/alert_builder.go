@@ -125,6 +125,7 @@ func (sel selection) addAlert(a Alert) {
 	a.Name = cmp.Or(sel.spec.name, sel.spec.key)
 	a.Common = a.Settings.common()
 	a.suggestsWhy = sel.spec.perBot && !sel.spec.noWhy
+	a.allChannels = sel.spec.allChannels
 	if a.Disabled {
 		return
 	}

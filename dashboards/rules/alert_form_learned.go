@@ -85,8 +85,11 @@ func (i incidentAlert) rule(sel selection, a Alert) Alert {
 		i.prefix += `{{ if index $labels "worsened" }}much worse now: {{ end }}`
 	}
 	a.Summary = i.prefix + i.problem + "."
+	if i.hasCause() {
+		a.CauseKPI = i.baseline.Name
+	}
 	a.whyStart = i.whyStart(sel.builder)
-	a.facts = i.facts(sel.builder) + i.likelyCause(sel.builder)
+	a.facts = i.facts(sel.builder)
 	a.linkStart = i.linkStart(sel.builder, a.Range())
 	return a
 }

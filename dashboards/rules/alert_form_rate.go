@@ -71,6 +71,10 @@ func (r thresholdRule) add() {
 		// The link cannot tell which window fired, so it must show both a sudden and a slow rise.
 		period: max(shortest, slices.Max(r.rate.Windows)/2), shortest: shortest,
 	}
+	// A critical rule suppresses the alert on the incident. Any other rule starts to fire only without an incident.
+	if r.rate.Severity == critical && r.incident.hasCause() {
+		a.summaryEnd = declareSubject(r.subject(), r.incident.matchers()...) + r.incident.likelyCause(r.sel.builder)
+	}
 	if chance := r.alert.chance; r.isDefault() && chance.isSet() {
 		a.Threshold += fmt.Sprintf(", and the count in 1h is beyond chance (%s of the %s plus %v)",
 			formatPercent(chance.share), r.alert.wholes, chance.plus)

@@ -27,7 +27,7 @@ func kpiAlerts() []alertSpec {
 			oftenHigh: true, exempt: ", or to a bot that usually reaches 24% or is new and below 85%",
 			// This is 50% of 50 chats, and falls to the threshold at 150 chats.
 			chance: chanceLimit{share: 0.2, plus: 15},
-		}.highOrUnusual).explainedBy(llmErrors),
+		}.highOrUnusual).explainedBy(llmErrors).whyInAllChannels(),
 		// This rule exists only if the user has configured it, or if BotHandoverRateHigh does not compare with usual values.
 		alert("BotHandoverRateAboveLastWeek", LastWeek{
 			Common: Common{Severity: warning, For: 30 * minute}, Window: 6 * hour, Factor: 1.5, Points: 0.05, MinCount: 200,
@@ -122,7 +122,7 @@ func kpiAlerts() []alertSpec {
 				"the user.",
 			baseline: collectors.FallbackBaseline, affected: "bot messages were fallbacks",
 			exempt: ", or if very few chats raise the rate",
-		}.highOrUnusual).explainedBy(llmErrors),
+		}.highOrUnusual).explainedBy(llmErrors).whyInAllChannels(),
 		alert("BotChatsAbandoned", Rate{Share: Share{
 			Common: Common{Severity: warning, For: 15 * minute}, Windows: []Duration{6 * hour},
 			Above: collectors.AbandonmentBaseline.Threshold.Value, MinCount: 60,
@@ -134,7 +134,7 @@ func kpiAlerts() []alertSpec {
 			meaning: "A high percentage of chats end with an unanswered user message, or right after the bot failed to " +
 				"understand the user. Only engaged chats (chats with a user message or a handover) are included.",
 			baseline: collectors.AbandonmentBaseline, affected: "engaged chats were abandoned",
-		}.highOrUnusual).explainedBy(llmErrors),
+		}.highOrUnusual).explainedBy(llmErrors).whyInAllChannels(),
 
 		// Segments
 		segmentAlert(),
@@ -151,7 +151,7 @@ func kpiAlerts() []alertSpec {
 			meaning:  "A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).",
 			baseline: collectors.FeedbackBaseline, affected: "feedback ratings were negative",
 			exempt: ", or if very few chats raise the rate",
-		}.highOrUnusual).explainedBy(llmErrors),
+		}.highOrUnusual).explainedBy(llmErrors).whyInAllChannels(),
 
 		// Satisfaction
 		alert("BotCSATLow", Score{
@@ -159,7 +159,7 @@ func kpiAlerts() []alertSpec {
 		}, selection.csatLow).explainedBy("BotCSATDropped"),
 		alert("BotCSATDropped", ScoreDrop{
 			Common: Common{Severity: warning, For: hour}, Adaptive: automatic, Window: week, Before: 2, Points: 0.4, MinCount: 200,
-		}, selection.csatDropped).explainedBy(llmErrors),
+		}, selection.csatDropped).explainedBy(llmErrors).whyInAllChannels(),
 		alert("BotCSATResponseCollapsed", ResponseDrop{
 			Common: Common{Severity: warning, For: hour}, Window: day, Before: week, Factor: 0.5, MinCount: 100,
 		}, selection.responseCollapsed).explainedBy("BotEventsMissing"),
@@ -205,7 +205,7 @@ func kpiAlerts() []alertSpec {
 			prefix:   "Tool {{ $labels.tool }} of " + botChannelText + ": ",
 			baseline: collectors.ToolErrorBaseline, affected: "calls failed",
 			exempt: ", or if very few chats raise the rate",
-		}.highOrUnusual),
+		}.highOrUnusual).whyInAllChannels(),
 
 		// Quality
 		alert("BotBlocksAboveLastWeek", LastWeek{

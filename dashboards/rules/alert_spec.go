@@ -8,13 +8,14 @@ import (
 
 // alertSpec declares an alert's settings and how its rules are built.
 type alertSpec struct {
-	key      string // key of the alert's settings in the configuration
-	defaults settings
-	name     string   // name of the alert; defaults to key
-	perBot   bool     // whether the settings can be overridden for a bot or channel
-	noWhy    bool     // see withoutWhy
-	causes   []string // see explainedBy
-	addRules func(selection)
+	key         string // key of the alert's settings in the configuration
+	defaults    settings
+	name        string   // name of the alert; defaults to key
+	perBot      bool     // whether the settings can be overridden for a bot or channel
+	noWhy       bool     // see withoutWhy
+	allChannels bool     // see whyInAllChannels
+	causes      []string // see explainedBy
+	addRules    func(selection)
 }
 
 // alertSpecs returns all alerts in the order in which they appear in generated files.
@@ -70,5 +71,12 @@ func (spec alertSpec) explainedBy(keys ...string) alertSpec {
 // withoutWhy marks a KPI alert for which "bot-exporter why" has no question, so that its notifications do not suggest the command.
 func (spec alertSpec) withoutWhy() alertSpec {
 	spec.noWhy = true
+	return spec
+}
+
+// whyInAllChannels makes the suggested command analyze the whole bot, because a single channel often has too few chats to
+// show the cause. The command can still name a channel as the cause.
+func (spec alertSpec) whyInAllChannels() alertSpec {
+	spec.allChannels = true
 	return spec
 }

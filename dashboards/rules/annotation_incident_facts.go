@@ -2,7 +2,7 @@ package rules
 
 import (
 	"fmt"
-	"slices"
+	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/baseline"
@@ -23,46 +23,52 @@ const (
 func (i incidentAlert) facts(b *builder) string {
 	scope := printfScope(b.scope)
 	total := func(d *metric.Def) promql.Expr { return scope.Of(d).Now().Sum() }
-	value := func(e promql.Expr, format string) string {
-		return "{{ " + subjectQuery(e) + " | query | first | value | " + format + " }}"
+	declare := func(name string, e promql.Expr, format string) string {
+		return "{{ " + name + " := " + subjectQuery(e) + " | query | first | value | " + format + " }}"
 	}
 	observations := total(collectors.IncidentObservations)
 	observed := total(collectors.IncidentObserved)
 	expected := total(collectors.IncidentExpected)
 
-	sample := value(observations, countFormat) + " " + i.sample
-	const since = `since {{ (first . | value | toTime).UTC.Format "Jan 2 15:04" }} UTC`
+	const since = ` since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC`
 	start := declareSubject(b.perBot(i.baseline.Per...), i.matchers()...) + i.prefix
-	ifOpen := withQuery(incidentStart(scope))
-	var text string
+	ifOpen := "{{ range " + subjectQuery(incidentStart(scope)) + " | query }}"
+	text := declare("$total", observations, countFormat)
 	switch {
 	case i.baseline.Presence:
-		return fmt.Sprintf("%s%s%s %s, where %s are usual{{ end }}.", start, i.problem, ifOpen, since, value(expected, countFormat))
+		return start + i.problem + ifOpen + declare("$usual", expected, countFormat) + since + ", where {{ $usual }} are usual{{ end }}."
 	case i.baseline.Volume:
-		return fmt.Sprintf("%s%s%s %s{{ end }}.", start, i.problem, ifOpen, since)
+		return start + i.problem + ifOpen + since + "{{ end }}."
 	case i.baseline.Scale == baseline.Rate:
-		text = fmt.Sprintf("%s of %s %s, where %s usual", value(observed, countFormat), sample, since, value(expected, countWithVerb))
+		text += declare("$count", observed, countFormat)
+		text += declare("$usual", expected, countWithVerb)
+		text += "{{ $count }} of {{ $total }} " + i.sample + since + ", where {{ $usual }} usual"
 	default:
-		text = fmt.Sprintf("%s averaged %s %s, where %s is usual",
-			sample, value(observed.Div(observations), averageFormat), since, value(expected.Div(observations), averageFormat))
+		text += declare("$mean", observed.Div(observations), averageFormat)
+		text += declare("$usual", expected.Div(observations), averageFormat)
+		text += "{{ $total }} " + i.sample + " averaged {{ $mean }}" + since + ", where {{ $usual }} is usual"
 	}
-	return start + ifOpen + text + "{{ else }}" + i.problem + "{{ end }}."
+	return start + ifOpen + text + "{{ else }}" + i.problem + "{{ end }}." + i.likelyCause(b)
+}
+
+// startQuery returns a template command for the text of a query that finds the start of the alert's incident.
+func (i incidentAlert) startQuery(b *builder) string {
+	matchers, arguments := subjectMatchers(b.perBot(i.baseline.Per...), i.matchers()...)
+	scope := printfScope(b.scope)
+	// The empty alternative matches if the cluster is an external label. Unlike [declareCluster], it needs no query.
+	scope.BotChannel = []string{strings.Replace(matchers, "cluster=%q", `cluster=~"\\Q%s\\E|"`, 1)}
+	return "printf `" + mustPromQL(incidentStart(scope)) + "` " + arguments
 }
 
 // linkStart returns a template for the start of the dashboard link's time range, which is shortly before the incident began.
 // Its trailing window is the window that [IncidentViews] has for the incident's age.
 func (i incidentAlert) linkStart(b *builder, otherwise Duration) string {
-	labels := slices.DeleteFunc(b.perBot(i.baseline.Per...), isCluster) // a dashboard shows all clusters together
-	matchers, arguments := subjectMatchers(labels, i.matchers()...)
-	scope := printfScope(b.scope)
-	scope.BotChannel = []string{matchers}
-	start := "printf `" + mustPromQL(incidentStart(scope)) + "` " + arguments
 	// Templates cannot calculate, so the result holds one number in a label and the other in its value.
 	doublings := fmt.Sprintf("floor(log2(clamp_min((time() - %%[1]s) / %v, 1)))", minChartWindow.seconds())
 	both := fmt.Sprintf(`count_values("from", %%[1]s - %v) * scalar(clamp_max(%v * 2 ^ %s, %v))`,
 		IncidentRange.seconds(), minChartWindow.seconds(), doublings, day.seconds())
-	const window = `{{ first . | value | humanizeDuration | reReplaceAll " .*" "" }}` // turns "4h 0m 0s" into "4h"
-	return "{{ with " + start + " | printf `" + both + "` | query }}" + `{{ first . | label "from" }}000` +
+	const window = `{{ humanizeDuration .Value | reReplaceAll " .*" "" }}` // turns "4h 0m 0s" into "4h"
+	return "{{ range " + i.startQuery(b) + " | printf `" + both + "` | query }}{{ .Labels.from }}000" +
 		windowParameter + window + "{{ else }}now-" + otherwise.String() + "{{ end }}"
 }
 

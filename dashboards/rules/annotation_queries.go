@@ -47,25 +47,26 @@ func withQuery(e promql.Expr) string { return "{{ with " + subjectQuery(e) + " |
 
 // subjectQuery returns a template command for the text of a query from a [printfScope].
 func subjectQuery(e promql.Expr) string {
-	return "printf `" + strings.ReplaceAll(mustPromQL(e), "\n", " ") + "` $subject"
+	format := strings.ReplaceAll(mustPromQL(e), "\n", " ")
+	return "printf `" + strings.Replace(format, "%[1]s", "%s", 1) + "` $subject"
 }
 
-// declareSubject returns a template action that stores matchers for the alert's values of the given labels, and more matchers.
-func declareSubject(labels []metric.Label, more ...string) string {
+// declareSubject returns template actions that store matchers for the alert's values of the given labels, and more matchers.
+func declareSubject(labels []metric.Label, more ...string) (text string) {
 	format, arguments := subjectMatchers(labels, more...)
-	return "{{ $subject := printf `" + format + "` " + arguments + " }}"
+	if slices.ContainsFunc(labels, isCluster) {
+		text = declareCluster
+		arguments = strings.Replace(arguments, "$labels.cluster ", "$cluster ", 1)
+	}
+	return text + "{{ $subject := printf `" + format + "` " + arguments + " }}"
 }
 
 // subjectMatchers returns the format and the arguments with which a template's printf builds those matchers.
 func subjectMatchers(labels []metric.Label, more ...string) (format, arguments string) {
 	var matchers, values []string
 	for _, l := range labels {
-		value := "$labels." + l.Name
-		if isCluster(l) {
-			value = scrapedCluster
-		}
 		matchers = append(matchers, l.Name+"=%q")
-		values = append(values, value)
+		values = append(values, "$labels."+l.Name)
 	}
 	return strings.Join(append(matchers, more...), ","), strings.Join(values, " ")
 }
@@ -81,6 +82,7 @@ var cluster = metric.Label{Name: "cluster"}
 
 func isCluster(l metric.Label) bool { return l.Name == cluster.Name }
 
-// scrapedCluster is a template expression for an alert's cluster. It is empty if no exporter has that label, because
-// vmalert and Thanos Ruler add their external labels to alerts.
-var scrapedCluster = fmt.Sprintf("(or (and (query (printf `%s{cluster=%%q}` $labels.cluster)) $labels.cluster) ``)", self.Ready.Name)
+// declareCluster stores the alert's cluster, or an empty string if no exporter has that label, because vmalert adds its
+// external labels to alerts.
+var declareCluster = "{{ $cluster := or (and $labels.cluster (printf `" + self.Ready.Name +
+	"{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}"

@@ -11,9 +11,8 @@ import (
 
 // whyCommand returns an annotation template with a ready-to-paste "bot-exporter why" command for
 // the alert's period. The command filters by the same labels as the dashboard link.
-// Their values come from events and could contain a shell command, so the template omits values with
-// characters other than letters, digits, dots, hyphens and underscores.
-func (a *Alert) whyCommand() string {
+// Their values come from events and could contain a shell command, so they are URL-encoded. The command decodes them.
+func (a *Alert) whyCommand(cfg Config) string {
 	if !a.suggestsWhy {
 		return ""
 	}
@@ -23,44 +22,41 @@ func (a *Alert) whyCommand() string {
 		filters = a.Dashboard
 	}
 	for _, l := range filters {
-		if l.Name == promql.Job.Name { // not a field of events
+		isJob := l.Name == promql.Job.Name // not a field of events
+		if isJob || a.allChannels && l.Name == metric.Channel.Name {
 			continue
 		}
-		text += "{{ if match `^[\\w.-]+$` $labels." + l.Name + " }} --" + l.Name + "={{ $labels." + l.Name + " }}{{ end }}"
+		text += " --" + l.Name + "={{ urlquery $labels." + l.Name + " }}"
 	}
 	switch {
 	case a.whyStart != "":
-		text += timeFlag("from", a.whyStart+" | query")
+		text += a.whyStart + timeFlag("from")
 	case a.period > 0:
-		text += timeFlag("from", a.firstWindowStart()+" | query")
+		text += a.firstWindowStart(cfg) + timeFlag("from")
 	}
-	return text + timeFlag("to", `query "vector(time())"`)
+	return text + `{{ range query "vector(time())" }}` + timeFlag("to")
 }
 
-// timeFlag returns a template for a flag with the Unix time that a pipeline has queried. It omits the flag if there is no result.
-func timeFlag(name, pipeline string) string {
-	return "{{ with " + pipeline + " }} --" + name + `={{ (first . | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}`
+// timeFlag ends a template block that has queried a Unix time with a flag for that time.
+func timeFlag(name string) string {
+	return " --" + name + `={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}`
 }
 
-// whyStart returns a template command for the text of a query that finds the start of the alert's incident.
+// whyStart returns the start of a template block that finds the start of the alert's incident.
 func (i incidentAlert) whyStart(b *builder) string {
-	labels := slices.DeleteFunc(b.perBot(i.baseline.Per...), isCluster) // for brevity; the command corrects a start that is too early
-	matchers, arguments := subjectMatchers(labels, i.matchers()...)
-	scope := printfScope(b.scope)
-	scope.BotChannel = []string{matchers}
-	return "printf `" + mustPromQL(incidentStart(scope)) + "` " + arguments
+	return "{{ range " + i.startQuery(b) + " | query }}"
 }
 
 // firstWindowStart is like whyStart for a rule without an incident. It finds the start of the window in which the alert became
 // active. The latest window would not do, because the command compares it with earlier hours, which may be just as bad.
-func (a *Alert) firstWindowStart() string {
+func (a *Alert) firstWindowStart(cfg Config) string {
 	window := a.period
 	if a.shortest > 0 && a.shortest < a.period { // the period is half of the longest window
 		window *= 2
 	}
-	subject := slices.DeleteFunc([]metric.Label{metric.Bot, metric.Channel, collectors.Tool, collectors.Segment}, func(l metric.Label) bool {
-		return !slices.Contains(a.Expr.Labels(), l.Name)
-	})
+	subject := append(cfg.InstallationLabels(), metric.Bot, metric.Channel, collectors.Tool, collectors.Segment)
+	subject = slices.DeleteFunc(subject, func(l metric.Label) bool { return !slices.Contains(a.Expr.Labels(), l.Name) })
 	matchers, arguments := subjectMatchers(subject, fmt.Sprintf("alertname=%q", a.Name))
-	return fmt.Sprintf("printf `min(ALERTS_FOR_STATE{%s} or vector(time())) - %.0f` %s", matchers, window.seconds(), arguments)
+	return fmt.Sprintf("{{ range printf `min(ALERTS_FOR_STATE{%s} or vector(time())) - %.0f` %s | query }}",
+		matchers, window.seconds(), arguments)
 }

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -9,13 +10,36 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The suggested command is complete, and never includes a name that could run as shell code.
-func TestWhyCommandOmitsUnsafeNames(t *testing.T) {
-	for bot, flags := range map[string]string{"shop-2": " --bot=shop-2 --channel=web", "$(reboot)": " --channel=web"} {
+func TestWhyCommandEncodesNamesForTheShell(t *testing.T) {
+	for bot, want := range map[string]string{"shop-2": "shop-2", "Support Bot": "Support+Bot", "a+ü/": "a%2B%C3%BC%2F", "$(id)'": "%24%28id%29%27"} {
 		t.Run(bot, func(t *testing.T) {
 			sample := promql.Sample{T: 300_000, Metric: labels.FromStrings("bot", bot, "channel", "web")}
-			require.Equal(t, " To find the cause, run: bot-exporter why BotSilent"+flags+" --to=1970-01-01T00:05:00Z", history{}.expandAnnotation(t, (&Alert{Name: "BotSilent", suggestsWhy: true}).whyCommand(), sample))
+			got := history{}.expandAnnotation(t, (&Alert{Name: "BotSilent", suggestsWhy: true}).whyCommand(Defaults()), sample)
+			require.Equal(t, " To find the cause, run: bot-exporter why BotSilent --bot="+want+" --channel=web --to=1970-01-01T00:05:00Z", got)
 		})
+	}
+}
+
+func TestWhyCommandStartsWithTheAlertsOwnInstallation(t *testing.T) {
+	for alert, series := range map[string]string{
+		"BotAnswersSlow": `ALERTS_FOR_STATE{alertname="BotAnswersSlow",%s} %d;`,
+		"BotCSATDropped": `bot_incident_start_timestamp_seconds{kpi="csat",%s} %d;`,
+	} {
+		for _, label := range []string{"cluster", "namespace"} {
+			for _, own := range []string{"prod", "prod(eu", ""} {
+				t.Run(alert+" "+label+" "+own, func(t *testing.T) {
+					firing := promql.Sample{T: 7_200_000, Metric: labels.FromStrings("job", "j", "bot", "b", "channel", "c & d", label, own)}
+					command := func(series string) string {
+						h := firingCase{interval: "1m", series: strings.ReplaceAll(series, ";", "x120;")}.history(t)
+						return h.expandAnnotation(t, rulesNamed(t, alert, "{}")[0].whyCommand(Defaults()), firing)
+					}
+					ours := fmt.Sprintf(series, fmt.Sprintf(`bot="b",channel="c\x20&\x20d",%s=%q`, label, own), 3000)
+					staging := fmt.Sprintf(series, `bot="b",channel="c\x20&\x20d",`+label+`="staging"`, 1200)
+					require.Contains(t, command(ours), " --from=1970-01-01T00:")
+					require.Equal(t, command(ours), command(ours+staging))
+				})
+			}
+		}
 	}
 }
 
@@ -42,9 +66,13 @@ func TestWhyCommandStartsWithTheAlertsPeriod(t *testing.T) {
 			if c.alert != tool { // the rule with a fixed threshold follows the learned rule
 				alerts = alerts[len(alerts)-1:]
 			}
-			got := h.expandAnnotation(t, alerts[0].whyCommand(), firing)
+			got := h.expandAnnotation(t, alerts[0].whyCommand(Defaults()), firing)
 			_, flags, _ := strings.Cut(got, c.alert)
-			require.Equal(t, " --bot=b"+c.from+" --to=1970-01-01T00:00:00Z", flags)
+			filters := " --bot=b"
+			if c.alert == "BotAnswersSlow" {
+				filters += " --channel=c+%26+d"
+			}
+			require.Equal(t, filters+c.from+" --to=1970-01-01T00:00:00Z", flags)
 		})
 	}
 }

@@ -158,7 +158,7 @@ overrides: [{bot: "a & b", channel: web, alerts: {BotCSATLow: {below: 2, severit
 	labelSet := map[string]string{"job": "j", "bot": "a & b", "channel": "#1", "instance": "i", "segment": "s"}
 	for _, a := range alerts {
 		r, g := a.prometheusRule(cfg), a.grafanaRule(cfg)
-		require.Equal(t, a.expr, g.Data[0].Model["expr"])
+		require.Equal(t, r.Expr, g.Data[0].Model["expr"])
 		require.Equal(t, r.Labels, g.Labels)
 		require.Equal(t, cmp.Or(r.For, "0s"), g.For, a.Name)
 		require.Equal(t, r.KeepFiringFor, g.KeepFiringFor, a.Name)

@@ -54,7 +54,7 @@ func (c Config) validateInstallation() error {
 func (c Config) installationText() (text string) {
 	for _, l := range c.labelsBesideJob() {
 		title := strings.ToUpper(l.Name[:1]) + l.Name[1:]
-		text += fmt.Sprintf(`{{ with index $labels %q }} %s: {{ . }}.{{ end }}`, l.Name, title)
+		text += fmt.Sprintf(`{{ with $labels.%s }} %s: {{ . }}.{{ end }}`, l.Name, title)
 	}
 	return text
 }

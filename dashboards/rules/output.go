@@ -134,6 +134,7 @@ func (w *fileWriter) yaml(path, head string, documents ...any) {
 	for _, d := range documents {
 		w.put(path, b, e.Encode(d))
 	}
+	w.out[path] = foldAnnotations(w.out[path])
 }
 
 func (w *fileWriter) put(path string, b *bytes.Buffer, err error) {

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
 // releasedUIDs lists the Grafana alert UIDs of all releases. Grafana keeps an alert that disappears
@@ -45,7 +47,7 @@ type grafanaRule struct {
 	For           string            `yaml:"for"`
 	KeepFiringFor string            `yaml:"keepFiringFor,omitempty"`         // ignored by older Grafana versions
 	MissingEvals  int               `yaml:"missing_series_evals_to_resolve"` // ignored by older Grafana versions
-	Annotations   map[string]string `yaml:"annotations"`
+	Annotations   annotations       `yaml:"annotations"`
 	Labels        map[string]string `yaml:"labels"`
 	IsPaused      bool              `yaml:"isPaused"`
 }
@@ -109,7 +111,7 @@ func (a *Alert) grafanaRule(cfg Config) grafanaRule {
 		For: a.For.String(), Labels: a.labels(), Annotations: a.annotations(cfg, grafanaText),
 		Data: []query{
 			{"A", timeRange{600, 0}, cfg.Datasource, map[string]any{
-				"refId": "A", "expr": a.expr, "instant": true, "range": false,
+				"refId": "A", "expr": promql.Indent(a.expr), "instant": true, "range": false,
 				"datasource": map[string]any{"type": "prometheus", "uid": cfg.Datasource},
 				"intervalMs": 60000, "maxDataPoints": 43200,
 			}},
@@ -150,6 +152,7 @@ func (a *Alert) grafanaRule(cfg Config) grafanaRule {
 func grafanaText(text string) string {
 	text = valueCondition.ReplaceAllString(text, "{{ with .Values.B }}{{ if ge .Value$1{{ end }}")
 	text = valueAction.ReplaceAllString(text, "{{ with .Values.B }}{{ .Value$1 }}{{ end }}")
+	text = optionalLabel.ReplaceAllString(text, `{{ with index .Labels "$1" }}`)
 	return strings.ReplaceAll(text, "$labels", ".Labels")
 }
 
@@ -160,6 +163,7 @@ func escapeDollars(text string) string { return strings.ReplaceAll(text, "$", "$
 var (
 	valueCondition = regexp.MustCompile(`\{\{ if ge \$value(.*?\{\{ end \}\})`)
 	valueAction    = regexp.MustCompile(`\{\{ \$value( \|[^}]*)? \}\}`)
+	optionalLabel  = regexp.MustCompile(`\{\{ with \$labels\.(\w+) \}\}`)
 	wordStart      = regexp.MustCompile(`([a-z0-9])([A-Z])|([A-Z])([A-Z][a-z])`)
 	notInUID       = regexp.MustCompile(`[^a-z0-9]+`)
 )

@@ -32,7 +32,7 @@ type rule struct {
 	For           string            `yaml:"for,omitempty"`
 	KeepFiringFor string            `yaml:"keep_firing_for,omitempty"`
 	Labels        map[string]string `yaml:"labels,omitempty"`
-	Annotations   map[string]string `yaml:"annotations,omitempty"`
+	Annotations   annotations       `yaml:"annotations,omitempty"`
 
 	comment string
 }
@@ -64,7 +64,7 @@ func recordingGroups(module string, records []Record) []group {
 			to = &slow
 		}
 		if r.Module == module {
-			to.Rules = append(to.Rules, rule{Record: r.Name, Expr: r.Expr})
+			to.Rules = append(to.Rules, rule{Record: r.Name, Expr: promql.Indent(r.Expr)})
 		}
 	}
 	return slices.DeleteFunc([]group{fast, slow}, func(g group) bool { return len(g.Rules) == 0 })
@@ -121,8 +121,8 @@ func (a *Alert) prometheusRule(cfg Config) rule {
 	r := rule{Alert: a.Name, Expr: promql.Indent(a.expr), Labels: a.labels(),
 		Annotations: a.annotations(cfg, func(text string) string { return text })}
 	r.comment = strings.TrimSpace(a.conditionComment() + "\n" + a.comment)
-	r.Annotations["summary"] = cmp.Or(a.facts, a.Summary)
-	r.Annotations["description"] += a.Cause + a.whyCommand()
+	r.Annotations["summary"] = cmp.Or(a.facts, a.Summary) + a.summaryEnd
+	r.Annotations["description"] += a.Cause + a.whyCommand(cfg)
 	// Only Prometheus alerts need a time range in the link. Grafana-managed alerts already link to
 	// their panel at the time of firing.
 	separator := "&"

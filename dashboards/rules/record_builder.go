@@ -102,8 +102,8 @@ func (r *recorder) kpi(k collectors.KPI, lower ...Duration) {
 //	(k + z²/2 ± z √(k (n-k)/n + z²/4)) / (n + z²)
 func (r *recorder) wilsonBound(part, whole recordedCount, name, op, side string, w Duration) {
 	z := r.zScore()
-	r.derived(whole.by, name, op, w, "(%[1]s + %[3]v %[4]s %[5]v * sqrt(clamp_min(%[1]s * (1 - %[1]s / (%[2]s > 0)), 0) + %[6]v)) / (%[2]s "+
-		"+ %[7]v)",
+	r.derived(whole.by, name, op, w, "(%[1]s + %[3]v\n%[4]s %[5]v * sqrt(clamp_min(%[1]s\n* (1 - %[1]s / (%[2]s > 0)), 0) + %[6]v))"+
+		" / (%[2]s + %[7]v)",
 		r.increase(part, w), r.increase(whole, w), round(z*z/2), side, z, round(z*z/4), round(z*z))
 }
 

@@ -73,7 +73,7 @@ var records = []struct {
 		r.ratio(append([]Duration{15 * minute}, windows...), failed, calls, 15*minute, 6*hour)
 		r.increases(windows, cost)
 		r.quantile(collectors.MeanLLMCallDuration, 0.95, hour)
-		r.derived(cost.by, cost.name, "usual2x", day, "(%[1]s offset 7d + %[1]s offset 14d) / 2 or %[1]s offset 7d", r.increase(cost, day))
+		r.derived(cost.by, cost.name, "usual2x", day, "(%[1]s offset 7d + %[1]s offset 14d) / 2\nor %[1]s offset 7d", r.increase(cost, day))
 	}},
 	{"tools", func(r *recorder, _ []Duration) {
 		r.kpi(collectors.ToolErrorRate)
@@ -130,9 +130,9 @@ func (r *recorder) satisfaction(windows []Duration) {
 	}
 	n := r.increase(votes, week)
 	mean := "job_bot_channel:" + name + ":mean" + week.String()
-	variance := r.derived(perBot, name, "variance", week, "clamp_min((%s) / (%s > 0) - %s^2, 0)", strings.Join(squares, " + "), n, mean)
+	variance := r.derived(perBot, name, "variance", week, "clamp_min((%s) / (%s > 0) - %s^2, 0)", strings.Join(squares, "\n+ "), n, mean)
 	r.derived(perBot, name, "mean_upper", week, "%s + %v * sqrt(%s / (%s - 1 > 0))", mean, r.zScore(), variance, n)
-	r.derived(perBot, name, "mean_before2x", week, "(%[1]s offset 7d + %[1]s offset 14d) / (%[2]s offset 7d + %[2]s offset 14d > 0) or "+
+	r.derived(perBot, name, "mean_before2x", week, "(%[1]s offset 7d + %[1]s offset 14d)\n/ (%[2]s offset 7d + %[2]s offset 14d > 0)\nor "+
 		"%[3]s offset 7d", r.increase(standing, week), n, mean)
 	r.wilsonBound(votes, offered, response, "ratio_upper", "+", day)
 }

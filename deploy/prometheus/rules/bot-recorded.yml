@@ -224,9 +224,27 @@ groups:
       - record: job_bot_channel:bot_handover_chats_per_chats_started:ratio6h
         expr: job_bot_channel:bot_handover_chats:increase6h / (job_bot_channel:bot_chats_started:increase6h > 0)
       - record: job_bot_channel:bot_handover_chats_per_chats_started:ratio_lower1h
-        expr: (job_bot_channel:bot_handover_chats:increase1h + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel:bot_handover_chats:increase1h * (1 - job_bot_channel:bot_handover_chats:increase1h / (job_bot_channel:bot_chats_started:increase1h > 0)), 0) + 0.9604)) / (job_bot_channel:bot_chats_started:increase1h + 3.8416)
+        expr: |-
+          (
+            job_bot_channel:bot_handover_chats:increase1h + 1.9208
+            - 1.96 * sqrt(
+              clamp_min(
+                job_bot_channel:bot_handover_chats:increase1h
+                * (1 - job_bot_channel:bot_handover_chats:increase1h / (job_bot_channel:bot_chats_started:increase1h > 0)), 0
+              ) + 0.9604
+            )
+          ) / (job_bot_channel:bot_chats_started:increase1h + 3.8416)
       - record: job_bot_channel:bot_handover_chats_per_chats_started:ratio_lower6h
-        expr: (job_bot_channel:bot_handover_chats:increase6h + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel:bot_handover_chats:increase6h * (1 - job_bot_channel:bot_handover_chats:increase6h / (job_bot_channel:bot_chats_started:increase6h > 0)), 0) + 0.9604)) / (job_bot_channel:bot_chats_started:increase6h + 3.8416)
+        expr: |-
+          (
+            job_bot_channel:bot_handover_chats:increase6h + 1.9208
+            - 1.96 * sqrt(
+              clamp_min(
+                job_bot_channel:bot_handover_chats:increase6h
+                * (1 - job_bot_channel:bot_handover_chats:increase6h / (job_bot_channel:bot_chats_started:increase6h > 0)), 0
+              ) + 0.9604
+            )
+          ) / (job_bot_channel:bot_chats_started:increase6h + 3.8416)
       # Missed handovers (the chat closed before a human agent joined).
       - record: job_bot_channel:bot_handover_unanswered:increase1h
         expr: sum by (job, bot, channel) (increase(bot_handover_unanswered_total[1h]))
@@ -247,7 +265,16 @@ groups:
       - record: job_bot_channel:bot_handover_unanswered_per_handover_requests_takeover:ratio6h
         expr: job_bot_channel:bot_handover_unanswered:increase6h / (job_bot_channel:bot_handover_requests_takeover:increase6h > 0)
       - record: job_bot_channel:bot_handover_unanswered_per_handover_requests_takeover:ratio_lower6h
-        expr: (job_bot_channel:bot_handover_unanswered:increase6h + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel:bot_handover_unanswered:increase6h * (1 - job_bot_channel:bot_handover_unanswered:increase6h / (job_bot_channel:bot_handover_requests_takeover:increase6h > 0)), 0) + 0.9604)) / (job_bot_channel:bot_handover_requests_takeover:increase6h + 3.8416)
+        expr: |-
+          (
+            job_bot_channel:bot_handover_unanswered:increase6h + 1.9208
+            - 1.96 * sqrt(
+              clamp_min(
+                job_bot_channel:bot_handover_unanswered:increase6h
+                * (1 - job_bot_channel:bot_handover_unanswered:increase6h / (job_bot_channel:bot_handover_requests_takeover:increase6h > 0)), 0
+              ) + 0.9604
+            )
+          ) / (job_bot_channel:bot_handover_requests_takeover:increase6h + 3.8416)
       # Handover requests that a human agent accepted.
       - record: job_bot_channel:bot_handover_wait_seconds_count:increase1h
         expr: sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[1h]))
@@ -287,7 +314,16 @@ groups:
       - record: job_bot_channel:bot_handover_chats_per_chats_started:ratio7d
         expr: job_bot_channel:bot_handover_chats:increase7d / (job_bot_channel:bot_chats_started:increase7d > 0)
       - record: job_bot_channel:bot_handover_chats_per_chats_started:ratio_lower1d
-        expr: (job_bot_channel:bot_handover_chats:increase1d + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel:bot_handover_chats:increase1d * (1 - job_bot_channel:bot_handover_chats:increase1d / (job_bot_channel:bot_chats_started:increase1d > 0)), 0) + 0.9604)) / (job_bot_channel:bot_chats_started:increase1d + 3.8416)
+        expr: |-
+          (
+            job_bot_channel:bot_handover_chats:increase1d + 1.9208
+            - 1.96 * sqrt(
+              clamp_min(
+                job_bot_channel:bot_handover_chats:increase1d
+                * (1 - job_bot_channel:bot_handover_chats:increase1d / (job_bot_channel:bot_chats_started:increase1d > 0)), 0
+              ) + 0.9604
+            )
+          ) / (job_bot_channel:bot_chats_started:increase1d + 3.8416)
       - record: job_bot_channel:bot_handover_unanswered:increase1d
         expr: sum by (job, bot, channel) (increase(bot_handover_unanswered_total[1d]))
       - record: job_bot_channel:bot_handover_requests_takeover:increase1d
@@ -327,7 +363,16 @@ groups:
       - record: job_bot_channel:bot_fallbacks_per_messages_bot:ratio6h
         expr: job_bot_channel:bot_fallbacks:increase6h / (job_bot_channel:bot_messages_bot:increase6h > 0)
       - record: job_bot_channel:bot_fallbacks_per_messages_bot:ratio_lower1h
-        expr: (job_bot_channel:bot_fallbacks:increase1h + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel:bot_fallbacks:increase1h * (1 - job_bot_channel:bot_fallbacks:increase1h / (job_bot_channel:bot_messages_bot:increase1h > 0)), 0) + 0.9604)) / (job_bot_channel:bot_messages_bot:increase1h + 3.8416)
+        expr: |-
+          (
+            job_bot_channel:bot_fallbacks:increase1h + 1.9208
+            - 1.96 * sqrt(
+              clamp_min(
+                job_bot_channel:bot_fallbacks:increase1h
+                * (1 - job_bot_channel:bot_fallbacks:increase1h / (job_bot_channel:bot_messages_bot:increase1h > 0)), 0
+              ) + 0.9604
+            )
+          ) / (job_bot_channel:bot_messages_bot:increase1h + 3.8416)
   - name: bot-chats.rules.2
     interval: 1m
     rules:
@@ -347,7 +392,16 @@ groups:
       - record: job_bot_channel:bot_chats_outcome_abandoned_per_chats_outcome_engaged:ratio6h
         expr: job_bot_channel:bot_chats_outcome_abandoned:increase6h / (job_bot_channel:bot_chats_outcome_engaged:increase6h > 0)
       - record: job_bot_channel:bot_chats_outcome_abandoned_per_chats_outcome_engaged:ratio_lower6h
-        expr: (job_bot_channel:bot_chats_outcome_abandoned:increase6h + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel:bot_chats_outcome_abandoned:increase6h * (1 - job_bot_channel:bot_chats_outcome_abandoned:increase6h / (job_bot_channel:bot_chats_outcome_engaged:increase6h > 0)), 0) + 0.9604)) / (job_bot_channel:bot_chats_outcome_engaged:increase6h + 3.8416)
+        expr: |-
+          (
+            job_bot_channel:bot_chats_outcome_abandoned:increase6h + 1.9208
+            - 1.96 * sqrt(
+              clamp_min(
+                job_bot_channel:bot_chats_outcome_abandoned:increase6h
+                * (1 - job_bot_channel:bot_chats_outcome_abandoned:increase6h / (job_bot_channel:bot_chats_outcome_engaged:increase6h > 0)), 0
+              ) + 0.9604
+            )
+          ) / (job_bot_channel:bot_chats_outcome_engaged:increase6h + 3.8416)
       # Contained, resolved and transferred chats.
       - record: job_bot_channel:bot_chats_outcome_contained_or_resolved_or_transferred:increase1h
         expr: sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome=~"contained|resolved|transferred"}[1h]))
@@ -568,7 +622,16 @@ groups:
       - record: job_bot_channel:bot_feedback_standing_negative_per_feedback_standing_rated:ratio7d
         expr: job_bot_channel:bot_feedback_standing_negative:increase7d / (job_bot_channel:bot_feedback_standing_rated:increase7d > 0)
       - record: job_bot_channel:bot_feedback_standing_negative_per_feedback_standing_rated:ratio_lower1d
-        expr: (job_bot_channel:bot_feedback_standing_negative:increase1d + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel:bot_feedback_standing_negative:increase1d * (1 - job_bot_channel:bot_feedback_standing_negative:increase1d / (job_bot_channel:bot_feedback_standing_rated:increase1d > 0)), 0) + 0.9604)) / (job_bot_channel:bot_feedback_standing_rated:increase1d + 3.8416)
+        expr: |-
+          (
+            job_bot_channel:bot_feedback_standing_negative:increase1d + 1.9208
+            - 1.96 * sqrt(
+              clamp_min(
+                job_bot_channel:bot_feedback_standing_negative:increase1d
+                * (1 - job_bot_channel:bot_feedback_standing_negative:increase1d / (job_bot_channel:bot_feedback_standing_rated:increase1d > 0)), 0
+              ) + 0.9604
+            )
+          ) / (job_bot_channel:bot_feedback_standing_rated:increase1d + 3.8416)
       - record: job_bot_channel:bot_feedback_standing_positive:increase1d
         expr: sum by (job, bot, channel) (delta(bot_feedback_ratings{rating="positive"}[1d]))
       - record: job_bot_channel:bot_feedback_standing_positive_per_feedback_standing_rated:ratio1d
@@ -665,16 +728,37 @@ groups:
       - record: job_bot_channel:bot_csat_score_top_two:ratio7d
         expr: sum by (job, bot, channel) (delta(bot_csat_votes{score=~"4|5"}[7d])) / (job_bot_channel:bot_csat_score_count:increase7d > 0)
       - record: job_bot_channel:bot_csat_score:variance7d
-        expr: clamp_min((1^2 * sum by (job, bot, channel) (delta(bot_csat_votes{score="1"}[7d])) + 2^2 * sum by (job, bot, channel) (delta(bot_csat_votes{score="2"}[7d])) + 3^2 * sum by (job, bot, channel) (delta(bot_csat_votes{score="3"}[7d])) + 4^2 * sum by (job, bot, channel) (delta(bot_csat_votes{score="4"}[7d])) + 5^2 * sum by (job, bot, channel) (delta(bot_csat_votes{score="5"}[7d]))) / (job_bot_channel:bot_csat_score_count:increase7d > 0) - job_bot_channel:bot_csat_score:mean7d^2, 0)
+        expr: |-
+          clamp_min(
+            (
+              1^2 * sum by (job, bot, channel) (delta(bot_csat_votes{score="1"}[7d]))
+              + 2^2 * sum by (job, bot, channel) (delta(bot_csat_votes{score="2"}[7d]))
+              + 3^2 * sum by (job, bot, channel) (delta(bot_csat_votes{score="3"}[7d]))
+              + 4^2 * sum by (job, bot, channel) (delta(bot_csat_votes{score="4"}[7d]))
+              + 5^2 * sum by (job, bot, channel) (delta(bot_csat_votes{score="5"}[7d]))
+            ) / (job_bot_channel:bot_csat_score_count:increase7d > 0) - job_bot_channel:bot_csat_score:mean7d^2, 0
+          )
       - record: job_bot_channel:bot_csat_score:mean_upper7d
         expr: job_bot_channel:bot_csat_score:mean7d + 1.96 * sqrt(job_bot_channel:bot_csat_score:variance7d / (job_bot_channel:bot_csat_score_count:increase7d - 1 > 0))
   - name: bot-satisfaction.rules.slow.2
     interval: 2m
     rules:
       - record: job_bot_channel:bot_csat_score:mean_before2x7d
-        expr: (job_bot_channel:bot_csat_score_standing_sum:increase7d offset 7d + job_bot_channel:bot_csat_score_standing_sum:increase7d offset 14d) / (job_bot_channel:bot_csat_score_count:increase7d offset 7d + job_bot_channel:bot_csat_score_count:increase7d offset 14d > 0) or job_bot_channel:bot_csat_score:mean7d offset 7d
+        expr: |-
+          (job_bot_channel:bot_csat_score_standing_sum:increase7d offset 7d + job_bot_channel:bot_csat_score_standing_sum:increase7d offset 14d)
+          / (job_bot_channel:bot_csat_score_count:increase7d offset 7d + job_bot_channel:bot_csat_score_count:increase7d offset 14d > 0)
+          or job_bot_channel:bot_csat_score:mean7d offset 7d
       - record: job_bot_channel:bot_csat_score_count_per_csat_offered:ratio_upper1d
-        expr: (job_bot_channel:bot_csat_score_count:increase1d + 1.9208 + 1.96 * sqrt(clamp_min(job_bot_channel:bot_csat_score_count:increase1d * (1 - job_bot_channel:bot_csat_score_count:increase1d / (job_bot_channel:bot_csat_offered:increase1d > 0)), 0) + 0.9604)) / (job_bot_channel:bot_csat_offered:increase1d + 3.8416)
+        expr: |-
+          (
+            job_bot_channel:bot_csat_score_count:increase1d + 1.9208
+            + 1.96 * sqrt(
+              clamp_min(
+                job_bot_channel:bot_csat_score_count:increase1d
+                * (1 - job_bot_channel:bot_csat_score_count:increase1d / (job_bot_channel:bot_csat_offered:increase1d > 0)), 0
+              ) + 0.9604
+            )
+          ) / (job_bot_channel:bot_csat_offered:increase1d + 3.8416)
   - name: bot-llm.rules
     interval: 1m
     rules:
@@ -700,9 +784,27 @@ groups:
       - record: job_bot_channel:bot_llm_calls_failed_per_llm_calls:ratio6h
         expr: job_bot_channel:bot_llm_calls_failed:increase6h / (job_bot_channel:bot_llm_calls:increase6h > 0)
       - record: job_bot_channel:bot_llm_calls_failed_per_llm_calls:ratio_lower15m
-        expr: (job_bot_channel:bot_llm_calls_failed:increase15m + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel:bot_llm_calls_failed:increase15m * (1 - job_bot_channel:bot_llm_calls_failed:increase15m / (job_bot_channel:bot_llm_calls:increase15m > 0)), 0) + 0.9604)) / (job_bot_channel:bot_llm_calls:increase15m + 3.8416)
+        expr: |-
+          (
+            job_bot_channel:bot_llm_calls_failed:increase15m + 1.9208
+            - 1.96 * sqrt(
+              clamp_min(
+                job_bot_channel:bot_llm_calls_failed:increase15m
+                * (1 - job_bot_channel:bot_llm_calls_failed:increase15m / (job_bot_channel:bot_llm_calls:increase15m > 0)), 0
+              ) + 0.9604
+            )
+          ) / (job_bot_channel:bot_llm_calls:increase15m + 3.8416)
       - record: job_bot_channel:bot_llm_calls_failed_per_llm_calls:ratio_lower6h
-        expr: (job_bot_channel:bot_llm_calls_failed:increase6h + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel:bot_llm_calls_failed:increase6h * (1 - job_bot_channel:bot_llm_calls_failed:increase6h / (job_bot_channel:bot_llm_calls:increase6h > 0)), 0) + 0.9604)) / (job_bot_channel:bot_llm_calls:increase6h + 3.8416)
+        expr: |-
+          (
+            job_bot_channel:bot_llm_calls_failed:increase6h + 1.9208
+            - 1.96 * sqrt(
+              clamp_min(
+                job_bot_channel:bot_llm_calls_failed:increase6h
+                * (1 - job_bot_channel:bot_llm_calls_failed:increase6h / (job_bot_channel:bot_llm_calls:increase6h > 0)), 0
+              ) + 0.9604
+            )
+          ) / (job_bot_channel:bot_llm_calls:increase6h + 3.8416)
       # LLM cost, in the currency given by the `currency` label.
       - record: job_bot_channel_currency:bot_llm_cost:increase1h
         expr: sum by (job, bot, channel, currency) (increase(bot_llm_cost_total[1h]))
@@ -737,7 +839,9 @@ groups:
       - record: job_bot_channel_currency:bot_llm_cost:increase7d
         expr: sum_over_time(job_bot_channel_currency:bot_llm_cost:increase1h[7d:1h])
       - record: job_bot_channel_currency:bot_llm_cost:usual2x1d
-        expr: (job_bot_channel_currency:bot_llm_cost:increase1d offset 7d + job_bot_channel_currency:bot_llm_cost:increase1d offset 14d) / 2 or job_bot_channel_currency:bot_llm_cost:increase1d offset 7d
+        expr: |-
+          (job_bot_channel_currency:bot_llm_cost:increase1d offset 7d + job_bot_channel_currency:bot_llm_cost:increase1d offset 14d) / 2
+          or job_bot_channel_currency:bot_llm_cost:increase1d offset 7d
   - name: bot-tools.rules
     interval: 1m
     rules:
@@ -763,7 +867,16 @@ groups:
       - record: job_bot_channel_tool:bot_tool_calls_failed_per_tool_calls:ratio1h
         expr: job_bot_channel_tool:bot_tool_calls_failed:increase1h / (job_bot_channel_tool:bot_tool_calls:increase1h > 0)
       - record: job_bot_channel_tool:bot_tool_calls_failed_per_tool_calls:ratio_lower1h
-        expr: (job_bot_channel_tool:bot_tool_calls_failed:increase1h + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel_tool:bot_tool_calls_failed:increase1h * (1 - job_bot_channel_tool:bot_tool_calls_failed:increase1h / (job_bot_channel_tool:bot_tool_calls:increase1h > 0)), 0) + 0.9604)) / (job_bot_channel_tool:bot_tool_calls:increase1h + 3.8416)
+        expr: |-
+          (
+            job_bot_channel_tool:bot_tool_calls_failed:increase1h + 1.9208
+            - 1.96 * sqrt(
+              clamp_min(
+                job_bot_channel_tool:bot_tool_calls_failed:increase1h
+                * (1 - job_bot_channel_tool:bot_tool_calls_failed:increase1h / (job_bot_channel_tool:bot_tool_calls:increase1h > 0)), 0
+              ) + 0.9604
+            )
+          ) / (job_bot_channel_tool:bot_tool_calls:increase1h + 3.8416)
   - name: bot-tools.rules.slow
     interval: 2m
     rules:
@@ -798,7 +911,16 @@ groups:
       - record: job_bot_channel:bot_guardrail_checks_blocked_per_guardrail_checks:ratio6h
         expr: job_bot_channel:bot_guardrail_checks_blocked:increase6h / (job_bot_channel:bot_guardrail_checks:increase6h > 0)
       - record: job_bot_channel:bot_guardrail_checks_blocked_per_guardrail_checks:ratio_lower1h
-        expr: (job_bot_channel:bot_guardrail_checks_blocked:increase1h + 1.9208 - 1.96 * sqrt(clamp_min(job_bot_channel:bot_guardrail_checks_blocked:increase1h * (1 - job_bot_channel:bot_guardrail_checks_blocked:increase1h / (job_bot_channel:bot_guardrail_checks:increase1h > 0)), 0) + 0.9604)) / (job_bot_channel:bot_guardrail_checks:increase1h + 3.8416)
+        expr: |-
+          (
+            job_bot_channel:bot_guardrail_checks_blocked:increase1h + 1.9208
+            - 1.96 * sqrt(
+              clamp_min(
+                job_bot_channel:bot_guardrail_checks_blocked:increase1h
+                * (1 - job_bot_channel:bot_guardrail_checks_blocked:increase1h / (job_bot_channel:bot_guardrail_checks:increase1h > 0)), 0
+              ) + 0.9604
+            )
+          ) / (job_bot_channel:bot_guardrail_checks:increase1h + 3.8416)
       # Sum of evaluation scores.
       - record: job_bot_channel_evaluator:bot_evaluation_score_sum:increase1h
         expr: sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1h]))
@@ -842,7 +964,16 @@ groups:
       - record: job_bot_channel_evaluator:bot_evaluation_score:mean7d
         expr: job_bot_channel_evaluator:bot_evaluation_score_sum:increase7d / (job_bot_channel_evaluator:bot_evaluation_score_count:increase7d > 0)
       - record: job_bot_channel_evaluator:bot_evaluation_score:mean_upper1d
-        expr: (job_bot_channel_evaluator:bot_evaluation_score_sum:increase1d + 1.9208 + 1.96 * sqrt(clamp_min(job_bot_channel_evaluator:bot_evaluation_score_sum:increase1d * (1 - job_bot_channel_evaluator:bot_evaluation_score_sum:increase1d / (job_bot_channel_evaluator:bot_evaluation_score_count:increase1d > 0)), 0) + 0.9604)) / (job_bot_channel_evaluator:bot_evaluation_score_count:increase1d + 3.8416)
+        expr: |-
+          (
+            job_bot_channel_evaluator:bot_evaluation_score_sum:increase1d + 1.9208
+            + 1.96 * sqrt(
+              clamp_min(
+                job_bot_channel_evaluator:bot_evaluation_score_sum:increase1d
+                * (1 - job_bot_channel_evaluator:bot_evaluation_score_sum:increase1d / (job_bot_channel_evaluator:bot_evaluation_score_count:increase1d > 0)), 0
+              ) + 0.9604
+            )
+          ) / (job_bot_channel_evaluator:bot_evaluation_score_count:increase1d + 3.8416)
   - name: bot-stream.rules
     interval: 1m
     rules:
@@ -871,7 +1002,16 @@ groups:
       - record: job:bot_events_rejected_per_events_judged:ratio6h
         expr: job:bot_events_rejected:increase6h / (job:bot_events_judged:increase6h > 0)
       - record: job:bot_events_rejected_per_events_judged:ratio_lower1h
-        expr: (job:bot_events_rejected:increase1h + 1.9208 - 1.96 * sqrt(clamp_min(job:bot_events_rejected:increase1h * (1 - job:bot_events_rejected:increase1h / (job:bot_events_judged:increase1h > 0)), 0) + 0.9604)) / (job:bot_events_judged:increase1h + 3.8416)
+        expr: |-
+          (
+            job:bot_events_rejected:increase1h + 1.9208
+            - 1.96 * sqrt(
+              clamp_min(
+                job:bot_events_rejected:increase1h
+                * (1 - job:bot_events_rejected:increase1h / (job:bot_events_judged:increase1h > 0)), 0
+              ) + 0.9604
+            )
+          ) / (job:bot_events_judged:increase1h + 3.8416)
       # Events with a measured delay.
       - record: job_bot_channel:bot_event_delay_seconds_count:increase15m
         expr: sum by (job, bot, channel) (increase(bot_event_delay_seconds_count[15m]))

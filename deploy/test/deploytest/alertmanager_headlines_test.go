@@ -15,6 +15,7 @@ import (
 // A postedAlert is an alert as Prometheus sends it.
 type postedAlert struct {
 	name, channel, baseline, worsened string
+	cause                             string
 	age                               time.Duration
 	critical, ended                   bool
 }
@@ -28,6 +29,9 @@ func (a postedAlert) json(now time.Time) string {
 	summary, severity, end := a.name+"/"+a.channel+".", "warning", now.Add(24*time.Hour)
 	if a.worsened != "" {
 		summary = "much worse now: " + summary
+	}
+	if a.cause != "" {
+		summary += " Likely cause: " + a.cause + "."
 	}
 	if a.critical {
 		severity = "critical"
@@ -154,6 +158,35 @@ func TestPagerKeepsOneIncidentUntilAllChannelsRecover(t *testing.T) {
 		keys[regexp.MustCompile(`"dedup_key": "(\w+)"`).FindStringSubmatch(text)[1]] = true
 	}
 	require.Len(t, keys, 1, "PagerDuty incidents")
+}
+
+func TestChangedCauseWaitsForTheNextNotification(t *testing.T) {
+	server, in := alertmanagerWithInbox(t, quickExamples(t))
+	now := time.Now().UTC()
+	expect := func(inTitle, inText string) {
+		t.Helper()
+		titles := map[string]string{"mail": "Subject: ", "slack": `"title": "`, "teams": `"text": "🔴`, "pagerduty": `"summary": "`}
+		for range 5 { // the webhook has no title
+			where, text := in.next(t)
+			require.Regexp(t, titles[where]+".*"+inTitle, text, where)
+			require.Contains(t, text, inText, where)
+		}
+	}
+	app := postedAlert{name: "BotHandoverRateHigh", channel: "app", critical: true, age: time.Hour, cause: "model a"}
+	postAlerts(t, server, app.json(now))
+	expect("Likely cause: model a", "Likely cause: model a")
+
+	// The group is flushed while another group notifies three times, which takes two group intervals.
+	app.cause = "model b"
+	postAlerts(t, server, app.json(now))
+	for _, channel := range []string{"a", "b", "c"} {
+		postAlerts(t, server, postedAlert{name: "BotSilent", channel: channel, critical: true, age: time.Hour}.json(now))
+		expect("BotSilent", "BotSilent/"+channel)
+	}
+
+	web := postedAlert{name: "BotHandoverRateHigh", channel: "web", critical: true, age: time.Minute, cause: "topic c"}
+	postAlerts(t, server, web.json(now))
+	expect("Likely cause: topic c", "Likely cause: model b")
 }
 
 // Alertmanager can share a template only through another file, so the configurations have copies.

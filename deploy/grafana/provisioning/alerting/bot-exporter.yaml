@@ -20,10 +20,18 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="handover"}
-                or bot_baseline_deviation{kpi="handover",direction="up"})
-                or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="handover"}
-                or bot_baseline_deviation{kpi="handover",direction="up"})[6h:1m])) >= 1
+                (
+                  max by (cluster, namespace, job, bot, channel, worsened) (
+                    bot_incident_worsening_deviation{kpi="handover"}
+                    or bot_baseline_deviation{kpi="handover",direction="up"}
+                  )
+                  or last_over_time(
+                    max by (cluster, namespace, job, bot, channel, worsened) (
+                      bot_incident_worsening_deviation{kpi="handover"}
+                      or bot_baseline_deviation{kpi="handover",direction="up"}
+                    )[6h:1m]
+                  )
+                ) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -65,12 +73,15 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the chat handover rate is higher than usual.'
+          description: >-
+            Users ask for a human agent in a high percentage of chats.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-handover
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'Users ask for a human agent in a high percentage of chats.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the chat handover rate is higher than usual.'
         labels:
           baseline: learned
           module: handover
@@ -90,11 +101,15 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                ((sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
-                > 0.2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) + 15)
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50) > 0.3
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1d]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50) > 0.3)
+                (
+                  (
+                    sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
+                    > 0.2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) + 15
+                  )
+                  / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50) > 0.3
+                  or sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1d]))
+                  / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50) > 0.3
+                )
                 unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="handover"}[1d]) == 0
               instant: true
               intervalMs: 60000
@@ -137,12 +152,15 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 30%).'
+          description: >-
+            Users ask for a human agent in a high percentage of chats.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-handover
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'Users ask for a human agent in a high percentage of chats.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 30%).'
         labels:
           baseline: fixed
           module: handover
@@ -162,8 +180,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})
-                or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})[6h:1m])) >= 1
+                (
+                  max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})
+                  or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})[6h:1m])
+                ) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -205,12 +225,15 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: handovers have almost stopped.'
+          description: >-
+            Users have almost stopped asking for a human agent. The handover feature may be broken.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-handover
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'Users have almost stopped asking for a human agent. The handover feature may be broken.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: handovers have almost stopped.'
         labels:
           baseline: learned
           module: handover
@@ -275,12 +298,19 @@ groups:
         keepFiringFor: 1h
         missing_series_evals_to_resolve: 60
         annotations:
+          summary: >-
+            Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p75 handover wait time was
+            {{ with .Values.B }}{{ if ge .Value 3600.0 }}at least {{ end }}{{ end }}
+            {{- with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last hour (threshold 5 minutes).
+          description: >-
+            Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than
+            {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 25% of accepted handover requests.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-handover
           __panelId__: "28"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 25% of accepted handover requests.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p75 handover wait time was {{ with .Values.B }}{{ if ge .Value 3600.0 }}at least {{ end }}{{ end }}{{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last hour (threshold 5 minutes).'
         labels:
           module: handover
           severity: warning
@@ -346,12 +376,18 @@ groups:
         keepFiringFor: 1h
         missing_series_evals_to_resolve: 60
         annotations:
+          summary: >-
+            Bot {{ .Labels.bot }} on {{ .Labels.channel }}: a user has been waiting
+            {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for a human agent (threshold 10 minutes).
+          description: >-
+            No human agent has accepted a handover request from bot {{ .Labels.bot }} on {{ .Labels.channel }} in the last 30 minutes, although human agents are
+            usually on duty at this time.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-handover
           __panelId__: "40"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'No human agent has accepted a handover request from bot {{ .Labels.bot }} on {{ .Labels.channel }} in the last 30 minutes, although human agents are usually on duty at this time.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: a user has been waiting {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for a human agent (threshold 10 minutes).'
         labels:
           module: handover
           severity: warning
@@ -376,10 +412,14 @@ groups:
                 unless sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]))
                 / sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[6h]) + increase(bot_handover_unanswered_total[6h])) <= 0.5
                 and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d)) > 0
-                unless on (cluster, namespace, job, bot, channel) (last_over_time(avg by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="acceptances"})[6h:1m]) > 0.575
-                and on (cluster, namespace, job, bot, channel) (min_over_time(bot_threshold_applies{kpi="acceptances"}[2d]) == 0
-                unless min_over_time(bot_recent_rate{kpi="acceptances"}[36h]) > 0 < 0.5
-                or last_over_time(ALERTS{alertname=~"BotHandoverWaitLong|BotHandoverUnanswered|BotEventsMissing",alertstate="firing",module="handover",severity="warning"}[2d])))
+                unless on (cluster, namespace, job, bot, channel) (
+                  last_over_time(avg by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="acceptances"})[6h:1m]) > 0.575
+                  and on (cluster, namespace, job, bot, channel) (
+                    min_over_time(bot_threshold_applies{kpi="acceptances"}[2d]) == 0
+                    unless min_over_time(bot_recent_rate{kpi="acceptances"}[36h]) > 0 < 0.5
+                    or last_over_time(ALERTS{alertname=~"BotHandoverWaitLong|BotHandoverUnanswered|BotEventsMissing",alertstate="firing",module="handover",severity="warning"}[2d])
+                  )
+                )
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -421,12 +461,19 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: >-
+            Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the missed handover rate was
+            {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day (threshold 50%).
+          description: >-
+            In the last day,
+            {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of handover requests were missed, which means that the chat closed
+            before a human agent joined. The rate over the last 6 hours shows no recovery.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-handover
           __panelId__: "42"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverUnanswered.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the missed handover rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day (threshold 50%).'
         labels:
           module: handover
           severity: warning
@@ -446,8 +493,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})
-                or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})[6h:1m])) >= 1
+                (
+                  max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})
+                  or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})[6h:1m])
+                ) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -489,12 +538,15 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: hardly any handovers have been accepted.'
+          description: >-
+            Events that usually follow the bot's chats have stopped.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-handover
           __panelId__: "42"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'Events that usually follow the bot''s chats have stopped.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: hardly any handovers have been accepted.'
         labels:
           baseline: learned
           module: handover
@@ -566,12 +618,15 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no responses for 10 minutes, although users sent {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages.'
+          description: >-
+            In the last 10 minutes, users started new chats, but the bot did not respond to any message. The threshold is 20 user messages.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-chats
           __panelId__: "42"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'In the last 10 minutes, users started new chats, but the bot did not respond to any message. The threshold is 20 user messages.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no responses for 10 minutes, although users sent {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages.'
         labels:
           module: chats
           severity: critical
@@ -638,12 +693,15 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no responses for 45 minutes, although users sent {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages.'
+          description: >-
+            In the last 45 minutes, users started new chats, but the bot did not respond to any message. The threshold is 15 user messages.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-chats
           __panelId__: "42"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'In the last 45 minutes, users started new chats, but the bot did not respond to any message. The threshold is 15 user messages.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no responses for 45 minutes, although users sent {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages.'
         labels:
           module: chats
           severity: critical
@@ -710,12 +768,15 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no responses for 1 day, although users sent {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages.'
+          description: >-
+            In the last day, users started new chats, but the bot did not respond to any message. The threshold is 5 user messages.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-chats
           __panelId__: "42"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'In the last day, users started new chats, but the bot did not respond to any message. The threshold is 5 user messages.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no responses for 1 day, although users sent {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages.'
         labels:
           module: chats
           severity: warning
@@ -778,12 +839,19 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: >-
+            Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p90 response time was
+            {{ with .Values.B }}{{ if ge .Value 60.0 }}at least {{ end }}{{ end }}
+            {{- with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last 10 minutes (threshold 10 seconds).
+          description: >-
+            Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than
+            {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of responses.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-chats
           __panelId__: "28"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of responses.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p90 response time was {{ with .Values.B }}{{ if ge .Value 60.0 }}at least {{ end }}{{ end }}{{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last 10 minutes (threshold 10 seconds).'
         labels:
           module: chats
           severity: warning
@@ -802,8 +870,12 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="fallback"} or bot_baseline_deviation{kpi="fallback"})
-                or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="fallback"} or bot_baseline_deviation{kpi="fallback"})[6h:1m])) >= 1
+                (
+                  max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="fallback"} or bot_baseline_deviation{kpi="fallback"})
+                  or last_over_time(
+                    max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="fallback"} or bot_baseline_deviation{kpi="fallback"})[6h:1m]
+                  )
+                ) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -845,12 +917,15 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the fallback rate is higher than usual.'
+          description: >-
+            A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-chats
           __panelId__: "29"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the fallback rate is higher than usual.'
         labels:
           baseline: learned
           module: chats
@@ -874,8 +949,10 @@ groups:
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100) > 0.2
                 unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="fallback"}[1h]) == 0
                 or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="fallback"}) > 0.17
-                and on (cluster, namespace, job, bot, channel) (last_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}[1h])
-                or max without (cluster) (ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready))
+                and on (cluster, namespace, job, bot, channel) (
+                  last_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}[1h])
+                  or max without (cluster) (ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready)
+                )
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -917,12 +994,15 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 20%).'
+          description: >-
+            A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-chats
           __panelId__: "29"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 20%).'
         labels:
           baseline: fixed
           module: chats
@@ -942,8 +1022,12 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="abandonment"} or bot_baseline_deviation{kpi="abandonment"})
-                or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="abandonment"} or bot_baseline_deviation{kpi="abandonment"})[6h:1m])) >= 1
+                (
+                  max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="abandonment"} or bot_baseline_deviation{kpi="abandonment"})
+                  or last_over_time(
+                    max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="abandonment"} or bot_baseline_deviation{kpi="abandonment"})[6h:1m]
+                  )
+                ) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -985,12 +1069,16 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the abandonment rate is higher than usual.'
+          description: >-
+            A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a
+            user message or a handover) are included.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-chats
           __panelId__: "26"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the abandonment rate is higher than usual.'
         labels:
           baseline: learned
           module: chats
@@ -1014,8 +1102,10 @@ groups:
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) >= 60) > 0.3
                 unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="abandonment"}[6h]) == 0
                 or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="abandonment"}) > 0.255
-                and on (cluster, namespace, job, bot, channel) (last_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}[1h])
-                or max without (cluster) (ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready))
+                and on (cluster, namespace, job, bot, channel) (
+                  last_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}[1h])
+                  or max without (cluster) (ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready)
+                )
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1057,12 +1147,16 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 30%).'
+          description: >-
+            A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a
+            user message or a handover) are included.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-chats
           __panelId__: "26"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 30%).'
         labels:
           baseline: fixed
           module: chats
@@ -1087,8 +1181,18 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (max by (cluster, namespace, job, bot, channel, segment, outcome, worsened) (bot_incident_worsening_deviation{kpi="segment_outcome"} or bot_baseline_deviation{kpi="segment_outcome"})
-                or last_over_time(max by (cluster, namespace, job, bot, channel, segment, outcome, worsened) (bot_incident_worsening_deviation{kpi="segment_outcome"} or bot_baseline_deviation{kpi="segment_outcome"})[6h:1m])) >= 1
+                (
+                  max by (cluster, namespace, job, bot, channel, segment, outcome, worsened) (
+                    bot_incident_worsening_deviation{kpi="segment_outcome"}
+                    or bot_baseline_deviation{kpi="segment_outcome"}
+                  )
+                  or last_over_time(
+                    max by (cluster, namespace, job, bot, channel, segment, outcome, worsened) (
+                      bot_incident_worsening_deviation{kpi="segment_outcome"}
+                      or bot_baseline_deviation{kpi="segment_outcome"}
+                    )[6h:1m]
+                  )
+                ) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1130,12 +1234,17 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: >-
+            Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the
+            {{ if eq .Labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate is higher than usual.
+          description: >-
+            One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-segments
           __panelId__: "9"
           dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}&var-segment={{ urlquery .Labels.segment }}
-          description: 'One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the {{ if eq .Labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate is higher than usual.'
         labels:
           baseline: learned
           module: segments
@@ -1160,10 +1269,18 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="negative_feedback"}
-                or bot_baseline_deviation{kpi="negative_feedback"})
-                or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="negative_feedback"}
-                or bot_baseline_deviation{kpi="negative_feedback"})[6h:1m])) >= 1
+                (
+                  max by (cluster, namespace, job, bot, channel, worsened) (
+                    bot_incident_worsening_deviation{kpi="negative_feedback"}
+                    or bot_baseline_deviation{kpi="negative_feedback"}
+                  )
+                  or last_over_time(
+                    max by (cluster, namespace, job, bot, channel, worsened) (
+                      bot_incident_worsening_deviation{kpi="negative_feedback"}
+                      or bot_baseline_deviation{kpi="negative_feedback"}
+                    )[6h:1m]
+                  )
+                ) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1205,12 +1322,15 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the negative feedback rate is higher than usual.'
+          description: >-
+            A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-feedback
           __panelId__: "15"
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down).{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the negative feedback rate is higher than usual.'
         labels:
           baseline: learned
           module: feedback
@@ -1234,8 +1354,10 @@ groups:
                 / (sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100) > 0.4
                 unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="negative_feedback"}[1d]) == 0
                 or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="negative_feedback"}) > 0.34
-                and on (cluster, namespace, job, bot, channel) (last_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}[1h])
-                or max without (cluster) (ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready))
+                and on (cluster, namespace, job, bot, channel) (
+                  last_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}[1h])
+                  or max without (cluster) (ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready)
+                )
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1277,12 +1399,17 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: >-
+            Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate is
+            {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 40%).
+          description: >-
+            A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-feedback
           __panelId__: "15"
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down).{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 40%).'
         labels:
           baseline: fixed
           module: feedback
@@ -1307,13 +1434,19 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (cluster, namespace, job, bot, channel) (delta(bot_csat_points[7d]) unless on (cluster, namespace, job, bot, channel) resets(bot_csat_score_count[7d]) > 0
-                or increase(bot_csat_score_sum[7d]))
+                sum by (cluster, namespace, job, bot, channel) (
+                  delta(bot_csat_points[7d]) unless on (cluster, namespace, job, bot, channel) resets(bot_csat_score_count[7d]) > 0
+                  or increase(bot_csat_score_sum[7d])
+                )
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50)
-                < (3.6 * group by (cluster, namespace, job, bot, channel) (last_over_time(ALERTS{alertname="BotCSATLow",alertstate="firing"}[1h])
-                or max without (cluster) (ALERTS{alertname="BotCSATLow",alertstate="firing"} unless on (cluster) bot_exporter_ready))
-                or 3.5 * group by (cluster, namespace, job, bot, channel) (bot_csat_score_count)
-                unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="csat"}[1d]) == 0)
+                < (
+                  3.6 * group by (cluster, namespace, job, bot, channel) (
+                    last_over_time(ALERTS{alertname="BotCSATLow",alertstate="firing"}[1h])
+                    or max without (cluster) (ALERTS{alertname="BotCSATLow",alertstate="firing"} unless on (cluster) bot_exporter_ready)
+                  )
+                  or 3.5 * group by (cluster, namespace, job, bot, channel) (bot_csat_score_count)
+                  unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="csat"}[1d]) == 0
+                )
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1355,12 +1488,16 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating is {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 (threshold 3.5).'
+          description: >-
+            In the last 7 days, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of
+            {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-satisfaction
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'In the last 7 days, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating is {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 (threshold 3.5).'
         labels:
           module: satisfaction
           severity: warning
@@ -1379,8 +1516,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="csat"} or bot_baseline_deviation{kpi="csat"})
-                or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="csat"} or bot_baseline_deviation{kpi="csat"})[6h:1m])) >= 1
+                (
+                  max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="csat"} or bot_baseline_deviation{kpi="csat"})
+                  or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="csat"} or bot_baseline_deviation{kpi="csat"})[6h:1m])
+                ) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1422,12 +1561,15 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the average CSAT rating is lower than usual.'
+          description: >-
+            The average rating in customer satisfaction (CSAT) surveys is lower than usual.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-satisfaction
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the average CSAT rating is lower than usual.'
         labels:
           baseline: learned
           module: satisfaction
@@ -1495,12 +1637,19 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: >-
+            Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the survey response rate fell to
+            {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is less than 50% of its earlier value.
+          description: >-
+            In the last day, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} answered
+            {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the satisfaction surveys that they were shown. That is far less than
+            in the previous 7 days, so the survey may be broken.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-satisfaction
           __panelId__: "15"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'In the last day, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} answered {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATResponseCollapsed.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the survey response rate fell to {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is less than 50% of its earlier value.'
         labels:
           module: satisfaction
           severity: warning
@@ -1519,8 +1668,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="ratings"})
-                or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="ratings"})[6h:1m])) >= 1
+                (
+                  max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="ratings"})
+                  or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="ratings"})[6h:1m])
+                ) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1562,12 +1713,15 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: hardly any CSAT ratings have arrived.'
+          description: >-
+            Events that usually follow the bot's chats have stopped.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-satisfaction
           __panelId__: "22"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'Events that usually follow the bot''s chats have stopped.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: hardly any CSAT ratings have arrived.'
         labels:
           baseline: learned
           module: satisfaction
@@ -1592,12 +1746,16 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                last_over_time((0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
-                unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 480
-                or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="busy"})
-                unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 8m
-                and on (cluster, namespace, job) bot_exporter_ready == 1
-                and on (cluster, namespace, job) bot_exporter_ready offset 8m == 1)[6h:1m]) > 500
+                last_over_time(
+                  (
+                    0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+                    unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 480
+                    or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="busy"})
+                    unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 8m
+                    and on (cluster, namespace, job) bot_exporter_ready == 1
+                    and on (cluster, namespace, job) bot_exporter_ready offset 8m == 1
+                  )[6h:1m]
+                ) > 500
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1639,12 +1797,17 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: >-
+            Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 8 minutes or more, although it usually gets at least
+            {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at such a time.
+          description: >-
+            Either users cannot reach the bot, or its events are not reaching the exporter.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-traffic
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 8 minutes or more, although it usually gets at least {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at such a time.'
         labels:
           module: traffic
           severity: critical
@@ -1664,12 +1827,16 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                last_over_time((0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
-                unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 3000
-                or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="sudden"})
-                unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 50m
-                and on (cluster, namespace, job) bot_exporter_ready == 1
-                and on (cluster, namespace, job) bot_exporter_ready offset 50m == 1)[6h:1m]) > 50
+                last_over_time(
+                  (
+                    0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+                    unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 3000
+                    or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="sudden"})
+                    unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 50m
+                    and on (cluster, namespace, job) bot_exporter_ready == 1
+                    and on (cluster, namespace, job) bot_exporter_ready offset 50m == 1
+                  )[6h:1m]
+                ) > 50
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1711,12 +1878,17 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: >-
+            Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 50 minutes or more, although it usually gets at least
+            {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at such a time.
+          description: >-
+            Either users cannot reach the bot, or its events are not reaching the exporter.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-traffic
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 50 minutes or more, although it usually gets at least {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at such a time.'
         labels:
           module: traffic
           severity: critical
@@ -1736,12 +1908,16 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                last_over_time((0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
-                unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 10800
-                or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="any"})
-                unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 3h
-                and on (cluster, namespace, job) bot_exporter_ready == 1
-                and on (cluster, namespace, job) bot_exporter_ready offset 3h == 1)[6h:1m]) > 15
+                last_over_time(
+                  (
+                    0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+                    unless min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) >= 10800
+                    or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="any"})
+                    unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 3h
+                    and on (cluster, namespace, job) bot_exporter_ready == 1
+                    and on (cluster, namespace, job) bot_exporter_ready offset 3h == 1
+                  )[6h:1m]
+                ) > 15
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1783,12 +1959,17 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: >-
+            Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 3 hours or more, although it usually gets at least
+            {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at such a time.
+          description: >-
+            Either users cannot reach the bot, or its events are not reaching the exporter.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-traffic
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 3 hours or more, although it usually gets at least {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at such a time.'
         labels:
           module: traffic
           severity: warning
@@ -1808,10 +1989,18 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                count_over_time((sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d] offset 7d)) > 4
-                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) > 0)[5d:1d]) >= 3
-                and last_over_time((min by (cluster, namespace, job, bot, channel) (bot_silence_seconds)
-                or 0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"}))[6h:1m]) >= 259200 < 604800
+                count_over_time(
+                  (
+                    sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d] offset 7d)) > 4
+                    unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) > 0
+                  )[5d:1d]
+                ) >= 3
+                and last_over_time(
+                  (
+                    min by (cluster, namespace, job, bot, channel) (bot_silence_seconds)
+                    or 0 * max by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+                  )[6h:1m]
+                ) >= 259200 < 604800
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1853,12 +2042,17 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: >-
+            Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 3 days or more, although it got messages on
+            {{ with .Values.B }}{{ .Value }}{{ end }} of the same weekdays a week earlier.
+          description: >-
+            Either users cannot reach the bot, or its events are not reaching the exporter.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-traffic
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 3 days or more, although it got messages on {{ with .Values.B }}{{ .Value }}{{ end }} of the same weekdays a week earlier.'
         labels:
           module: traffic
           severity: warning
@@ -1878,8 +2072,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="user_messages"})
-                or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="user_messages"})[6h:1m])) >= 1
+                (
+                  max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="user_messages"})
+                  or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="user_messages"})[6h:1m])
+                ) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1921,12 +2117,15 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: hardly any of the usual user messages have arrived.'
+          description: >-
+            Either users cannot reach the bot, or its events are not reaching the exporter.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-traffic
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'Either users cannot reach the bot, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: hardly any of the usual user messages have arrived.'
         labels:
           baseline: learned
           module: traffic
@@ -1952,8 +2151,12 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})
-                or last_over_time(max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})[6h:1m])) >= 1
+                (
+                  max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})
+                  or last_over_time(
+                    max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})[6h:1m]
+                  )
+                ) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1995,12 +2198,15 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the LLM error rate is higher than usual.'
+          description: >-
+            A high percentage of the bot's LLM calls fail.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-llm
           __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'A high percentage of the bot''s LLM calls fail.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the LLM error rate is higher than usual.'
         labels:
           baseline: learned
           module: llm
@@ -2020,14 +2226,18 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 50) > 0.1
-                or sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50) > 0.1)
+                (
+                  sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
+                  / (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 50) > 0.1
+                  or sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h]))
+                  / (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50) > 0.1
+                )
                 unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="llm_errors"}[6h]) == 0
                 or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="llm_errors"}) > 0.085
-                and on (cluster, namespace, job, bot, channel) (last_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
-                or max without (cluster) (ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready))
+                and on (cluster, namespace, job, bot, channel) (
+                  last_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
+                  or max without (cluster) (ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready)
+                )
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2069,12 +2279,15 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 10%).'
+          description: >-
+            A high percentage of the bot's LLM calls fail.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-llm
           __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'A high percentage of the bot''s LLM calls fail.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 10%).'
         labels:
           baseline: fixed
           module: llm
@@ -2097,9 +2310,11 @@ groups:
                 sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[1d]))
                 > 2 * sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[1d] offset 7d)) + 5
                 > 2 * sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[7d:1h] offset 1d))
-                / ignoring (currency) group_left () (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[7d:1h] offset 1d))
-                / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) < 7
-                or 7 * group by (cluster, namespace, job, bot, channel) (bot_llm_calls_total)) + 5
+                / ignoring (currency) group_left () (
+                  sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[7d:1h] offset 1d))
+                  / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) < 7
+                  or 7 * group by (cluster, namespace, job, bot, channel) (bot_llm_calls_total)
+                ) + 5
                 and ignoring (currency) sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[1d])) >= 100
               instant: true
               intervalMs: 60000
@@ -2142,12 +2357,19 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: >-
+            Bot {{ .Labels.bot }} on {{ .Labels.channel }}: LLM calls cost
+            {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} {{ .Labels.currency }} in the last day, more than 2 times the usual cost.
+          description: >-
+            The threshold for bot {{ .Labels.bot }} on {{ .Labels.channel }} is 2 times the usual cost, plus 5 {{ .Labels.currency }}. The usual cost is the
+            higher of two amounts: the cost in the same period last week, and last week's cost per chat times the current number of chats. The bot may be making
+            more LLM calls, or using more tokens per call.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-llm
           __panelId__: "21"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'The threshold for bot {{ .Labels.bot }} on {{ .Labels.channel }} is 2 times the usual cost, plus 5 {{ .Labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week''s cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelCostHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: LLM calls cost {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} {{ .Labels.currency }} in the last day, more than 2 times the usual cost.'
         labels:
           module: llm
           severity: warning
@@ -2166,8 +2388,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_calls"})
-                or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_calls"})[6h:1m])) >= 1
+                (
+                  max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_calls"})
+                  or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_calls"})[6h:1m])
+                ) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2209,12 +2433,15 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: hardly any LLM calls have been reported.'
+          description: >-
+            Events that usually follow the bot's chats have stopped.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-llm
           __panelId__: "43"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'Events that usually follow the bot''s chats have stopped.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: hardly any LLM calls have been reported.'
         labels:
           baseline: learned
           module: llm
@@ -2239,8 +2466,12 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (max by (cluster, namespace, job, bot, channel, tool, worsened) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})
-                or last_over_time(max by (cluster, namespace, job, bot, channel, tool, worsened) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})[6h:1m])) >= 1
+                (
+                  max by (cluster, namespace, job, bot, channel, tool, worsened) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})
+                  or last_over_time(
+                    max by (cluster, namespace, job, bot, channel, tool, worsened) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})[6h:1m]
+                  )
+                ) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2282,12 +2513,17 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: >-
+            Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the tool error
+            rate is higher than usual.
+          description: >-
+            A high percentage of the calls to one tool fail.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-llm
           __panelId__: "36"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'A high percentage of the calls to one tool fail.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-          summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the tool error rate is higher than usual.'
         labels:
           baseline: learned
           module: llm
@@ -2311,8 +2547,10 @@ groups:
                 / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) >= 40) > 0.2
                 unless on (cluster, namespace, job, bot, channel, tool) last_over_time(bot_threshold_applies{kpi="tool_errors"}[1h]) == 0
                 or max by (cluster, namespace, job, bot, channel, tool) (bot_recent_rate{kpi="tool_errors"}) > 0.17
-                and on (cluster, namespace, job, bot, channel, tool) (last_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
-                or max without (cluster) (ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready))
+                and on (cluster, namespace, job, bot, channel, tool) (
+                  last_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
+                  or max without (cluster) (ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready)
+                )
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2354,12 +2592,17 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: >-
+            Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate is
+            {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 20%).
+          description: >-
+            A high percentage of the calls to one tool fail.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-llm
           __panelId__: "36"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'A high percentage of the calls to one tool fail.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-          summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 20%).'
         labels:
           baseline: fixed
           module: llm
@@ -2386,11 +2629,15 @@ groups:
               expr: |-
                 sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[1h])) >= 100)
-                > 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h)
-                or 0 * bot_guardrail_checks_total{result="blocked"})
+                > 2 * sum by (cluster, namespace, job, bot, channel) (
+                  increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h)
+                  or 0 * bot_guardrail_checks_total{result="blocked"}
+                )
                 / (sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) >= 100) + 0.05
-                unless sum by (cluster, namespace, job, bot, channel) (2 * rate(bot_guardrail_checks_total{result="blocked"}[10m])
-                - rate(bot_guardrail_checks_total{result="blocked"}[1h])) < 0
+                unless sum by (cluster, namespace, job, bot, channel) (
+                  2 * rate(bot_guardrail_checks_total{result="blocked"}[10m])
+                  - rate(bot_guardrail_checks_total{result="blocked"}[1h])
+                ) < 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2432,12 +2679,19 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: >-
+            Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the guardrail block rate rose to
+            {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, more than 2 times the rate of the previous week.
+          description: >-
+            In the last hour,
+            {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of guardrail checks blocked a message. The threshold is 2 times the
+            rate of the previous week, plus 5 percentage points.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-quality
           __panelId__: "10"
           dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'In the last hour, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the guardrail block rate rose to {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, more than 2 times the rate of the previous week.'
         labels:
           module: quality
           severity: warning
@@ -2457,10 +2711,18 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (max by (cluster, namespace, job, bot, channel, evaluator, worsened) (bot_incident_worsening_deviation{kpi="evaluation_score"}
-                or bot_baseline_deviation{kpi="evaluation_score"})
-                or last_over_time(max by (cluster, namespace, job, bot, channel, evaluator, worsened) (bot_incident_worsening_deviation{kpi="evaluation_score"}
-                or bot_baseline_deviation{kpi="evaluation_score"})[6h:1m])) >= 1
+                (
+                  max by (cluster, namespace, job, bot, channel, evaluator, worsened) (
+                    bot_incident_worsening_deviation{kpi="evaluation_score"}
+                    or bot_baseline_deviation{kpi="evaluation_score"}
+                  )
+                  or last_over_time(
+                    max by (cluster, namespace, job, bot, channel, evaluator, worsened) (
+                      bot_incident_worsening_deviation{kpi="evaluation_score"}
+                      or bot_baseline_deviation{kpi="evaluation_score"}
+                    )[6h:1m]
+                  )
+                ) >= 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2502,12 +2764,18 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: >-
+            Evaluator {{ .Labels.evaluator }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the
+            average score is higher or lower than usual.
+          description: >-
+            An evaluator (a person or program that scores the bot's responses) gives clearly different scores than before. Scores range from 0 to 1, and the
+            evaluator decides whether a high score is good. Either the responses changed, or the evaluator now scores them differently.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-quality
           __panelId__: "17"
           dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'An evaluator (a person or program that scores the bot''s responses) gives clearly different scores than before. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses changed, or the evaluator now scores them differently.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
-          summary: 'Evaluator {{ .Labels.evaluator }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ if index .Labels "worsened" }}much worse now: {{ end }}the average score is higher or lower than usual.'
         labels:
           baseline: learned
           module: quality
@@ -2575,12 +2843,19 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: >-
+            Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p90 event delay was
+            {{ with .Values.B }}{{ if ge .Value 86400.0 }}at least {{ end }}{{ end }}
+            {{- with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last 15 minutes (threshold 15 minutes).
+          description: >-
+            Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than
+            {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of events.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}&var-bot={{ urlquery .Labels.bot }}&var-channel={{ urlquery .Labels.channel }}
-          description: 'Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of events.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p90 event delay was {{ with .Values.B }}{{ if ge .Value 86400.0 }}at least {{ end }}{{ end }}{{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last 15 minutes (threshold 15 minutes).'
         labels:
           module: exporter
           severity: warning
@@ -2642,12 +2917,15 @@ groups:
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
+          summary: 'Job {{ .Labels.job }}: the exporter rejected all {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages in the last 10 minutes, so no events are being counted.'
+          description: >-
+            Messages are arriving on the NATS stream of job {{ .Labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "8"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'Messages are arriving on the NATS stream of job {{ .Labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsAllRejected.md
-          summary: 'Job {{ .Labels.job }}: the exporter rejected all {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages in the last 10 minutes, so no events are being counted.'
         labels:
           module: exporter
           severity: critical
@@ -2667,12 +2945,16 @@ groups:
                 uid: prometheus
               expr: |-
                 (sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])) >= 10)
-                / (sum by (cluster, namespace, job, kind) (increase(bot_events_total[30m]))
-                + sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
-                or sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
-                > on (cluster, namespace, job) group_left () 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[30m]))) > 0.1
-                or clamp_max(sum_over_time(clamp_max(sum by (cluster, namespace, job) (increase(bot_events_rejected_total{kind=""}[30m])) < 10, 2)[12h:30m]) >= 10
-                > 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[12h])), 1)
+                / (
+                  sum by (cluster, namespace, job, kind) (increase(bot_events_total[30m]))
+                  + sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
+                  or sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
+                  > on (cluster, namespace, job) group_left () 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[30m]))
+                ) > 0.1
+                or clamp_max(
+                  sum_over_time(clamp_max(sum by (cluster, namespace, job) (increase(bot_events_rejected_total{kind=""}[30m])) < 10, 2)[12h:30m]) >= 10
+                  > 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[12h])), 1
+                )
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2713,12 +2995,21 @@ groups:
         for: 5m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: >-
+            Job {{ .Labels.job }},
+            {{ with index .Labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was
+            {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}{{ if index .Labels "kind" }} in the last 30 minutes{{ end }} (threshold
+            10%).
+          description: >-
+            {{ if index .Labels "kind" }}In the last 30 minutes{{ else }}Recently{{ end }},
+            {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of events of this type were rejected as invalid and are missing from
+            the KPIs.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "8"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: '{{ if index .Labels "kind" }}In the last 30 minutes{{ else }}Recently{{ end }}, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
-          summary: 'Job {{ .Labels.job }}, {{ with index .Labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}{{ if index .Labels "kind" }} in the last 30 minutes{{ end }} (threshold 10%).'
         labels:
           module: exporter
           severity: warning
@@ -2778,12 +3069,15 @@ groups:
         for: 0s
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: 'Job {{ .Labels.job }}: the NATS stream deleted messages before the exporter read them ({{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour).'
+          description: >-
+            The events in the deleted messages cannot be counted, so the KPIs of job {{ .Labels.job }} for this period will stay too low.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "9"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'The events in the deleted messages cannot be counted, so the KPIs of job {{ .Labels.job }} for this period will stay too low.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
-          summary: 'Job {{ .Labels.job }}: the NATS stream deleted messages before the exporter read them ({{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour).'
         labels:
           module: exporter
           severity: critical
@@ -2844,12 +3138,18 @@ groups:
         for: 0s
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: >-
+            Job {{ .Labels.job }}: the NATS stream deleted messages before the exporter read them ({{ if index .Labels "setting" }}possibly only on other subjects
+            {{- else }}
+            {{- with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour{{ end }}).
+          description: >-
+            The events in the deleted messages cannot be counted, so the KPIs of job {{ .Labels.job }} for this period will stay too low.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "9"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'The events in the deleted messages cannot be counted, so the KPIs of job {{ .Labels.job }} for this period will stay too low.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
-          summary: 'Job {{ .Labels.job }}: the NATS stream deleted messages before the exporter read them ({{ if index .Labels "setting" }}possibly only on other subjects{{ else }}{{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour{{ end }}).'
         labels:
           module: exporter
           severity: warning
@@ -2908,12 +3208,16 @@ groups:
         for: 0s
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: 'Job {{ .Labels.job }}: label {{ .Labels.label }} of {{ .Labels.metric }} has reached its cardinality limit, so new values get no series of their own.'
+          description: >-
+            The number of updates to {{ .Labels.metric }} that exceeded the limit in the last day is
+            {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }}. Totals are still exact, but breakdowns and alerts by this label miss the newest values.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "37"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'The number of updates to {{ .Labels.metric }} that exceeded the limit in the last day is {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }}. Totals are still exact, but breakdowns and alerts by this label miss the newest values.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
-          summary: 'Job {{ .Labels.job }}: label {{ .Labels.label }} of {{ .Labels.metric }} has reached its cardinality limit, so new values get no series of their own.'
         labels:
           module: exporter
           severity: info
@@ -2980,12 +3284,16 @@ groups:
         for: 5m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: 'Prometheus cannot scrape any exporter{{ if index .Labels "job" }} of job {{ index .Labels "job" }}{{ end }}: KPIs are missing, and KPI alerts cannot fire.'
+          description: >-
+            Prometheus is getting no metrics from any exporter{{ if index .Labels "job" }} of job {{ index .Labels "job" }}{{ end }}. The exporters may be down,
+            restarting repeatedly or unreachable.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "3"
           dashboard_url: http://localhost:3000/d/bot-exporter
-          description: 'Prometheus is getting no metrics from any exporter{{ if index .Labels "job" }} of job {{ index .Labels "job" }}{{ end }}. The exporters may be down, restarting repeatedly or unreachable.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterDown.md
-          summary: 'Prometheus cannot scrape any exporter{{ if index .Labels "job" }} of job {{ index .Labels "job" }}{{ end }}: KPIs are missing, and KPI alerts cannot fire.'
         labels:
           module: exporter
           severity: critical
@@ -3044,12 +3352,17 @@ groups:
         for: 10m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: 'No exporter of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} has been ready for 10 minutes: KPIs are missing or not updating.'
+          description: >-
+            Every exporter of
+            {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} is connecting to NATS, catching up with the stream, or unable
+            to use the stream. New KPI alerts cannot fire until an exporter is ready.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "3"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'Every exporter of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterNotReady.md
-          summary: 'No exporter of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} has been ready for 10 minutes: KPIs are missing or not updating.'
         labels:
           module: exporter
           severity: critical
@@ -3113,12 +3426,15 @@ groups:
         for: 5m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: 'The receiver of job {{ .Labels.job }} is not accepting events: events that bots send over HTTP are missing from the KPIs.'
+          description: >-
+            Either Prometheus cannot scrape the receiver of job {{ .Labels.job }}, or the receiver is failing to store any events in NATS.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "56"
           dashboard_url: http://localhost:3000/d/bot-exporter
-          description: 'Either Prometheus cannot scrape the receiver of job {{ .Labels.job }}, or the receiver is failing to store any events in NATS.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
-          summary: 'The receiver of job {{ .Labels.job }} is not accepting events: events that bots send over HTTP are missing from the KPIs.'
         labels:
           module: exporter
           severity: critical
@@ -3177,12 +3493,19 @@ groups:
         for: 5m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: >-
+            Exporter {{ .Labels.instance }} of
+            {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: the embedded NATS server has used
+            {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of its storage, and rejects new events when it is full.
+          description: >-
+            To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space
+            and restart the exporter.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "56"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space and restart the exporter.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
-          summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: the embedded NATS server has used {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of its storage, and rejects new events when it is full.'
         labels:
           module: exporter
           severity: warning
@@ -3202,10 +3525,14 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                group by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m])
-                == on (job) group_left () max by (job) (last_over_time(bot_exporter_partitions[5m])))
-                * on (job) group_left () (max by (job) (last_over_time(bot_exporter_partitions[5m]))
-                - sum by (job) (max by (job, partition) (last_over_time(bot_exporter_ready[5m]))) > 0)
+                group by (cluster, namespace, job) (
+                  last_over_time(bot_exporter_partitions[5m])
+                  == on (job) group_left () max by (job) (last_over_time(bot_exporter_partitions[5m]))
+                )
+                * on (job) group_left () (
+                  max by (job) (last_over_time(bot_exporter_partitions[5m]))
+                  - sum by (job) (max by (job, partition) (last_over_time(bot_exporter_ready[5m]))) > 0
+                )
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3246,12 +3573,16 @@ groups:
         for: 10m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: 'Job {{ .Labels.job }}: no exporter is ready for {{ with .Values.B }}{{ .Value }}{{ end }} of its partitions, so KPIs are too low.'
+          description: >-
+            The events of job {{ .Labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready
+            exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "22"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'The events of job {{ .Labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionMissing.md
-          summary: 'Job {{ .Labels.job }}: no exporter is ready for {{ with .Values.B }}{{ .Value }}{{ end }} of its partitions, so KPIs are too low.'
         labels:
           module: exporter
           severity: critical
@@ -3274,8 +3605,10 @@ groups:
                 > min by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
                 or max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
                 > count by (cluster, namespace, job) (max by (cluster, namespace, job, partition) (last_over_time(bot_exporter_partitions[5m])))
-                > on (job) group_left () min by (job) (max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
-                > count by (cluster, namespace, job) (max by (cluster, namespace, job, partition) (last_over_time(bot_exporter_partitions[5m]))))
+                > on (job) group_left () min by (job) (
+                  max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
+                  > count by (cluster, namespace, job) (max by (cluster, namespace, job, partition) (last_over_time(bot_exporter_partitions[5m])))
+                )
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3316,12 +3649,16 @@ groups:
         for: 10m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: 'Job {{ .Labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.'
+          description: >-
+            The exporters of job {{ .Labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others
+            may be counted twice.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "22"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'The exporters of job {{ .Labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionsMixed.md
-          summary: 'Job {{ .Labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.'
         labels:
           module: exporter
           severity: warning
@@ -3380,12 +3717,18 @@ groups:
         for: 0s
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: >-
+            Job {{ .Labels.job }}: events arrived in the wrong partition (about
+            {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour), so users may be counted twice.
+          description: >-
+            Each event is still counted once, but a user or chat with events in two partitions is counted twice. Either the subject mappings of the NATS servers
+            do not match --partition, or an event's subject contains the wrong bot or channel.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "22"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'Each event is still counted once, but a user or chat with events in two partitions is counted twice. Either the subject mappings of the NATS servers do not match --partition, or an event''s subject contains the wrong bot or channel.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMisplaced.md
-          summary: 'Job {{ .Labels.job }}: events arrived in the wrong partition (about {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour), so users may be counted twice.'
         labels:
           module: exporter
           severity: warning
@@ -3447,12 +3790,17 @@ groups:
         for: 5m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: 'Job {{ .Labels.job }}: dashboards and alerts are adding up {{ with .Values.B }}{{ .Value }}{{ end }} replicas, so KPIs are too high.'
+          description: >-
+            Job {{ .Labels.job }} has
+            {{ with .Values.B }}{{ .Value }}{{ end }} targets that appear to count the same stream. To count each event once, add the labels in which they differ
+            to replica_labels, and regenerate the rules and dashboards.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "3"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'Job {{ .Labels.job }} has {{ with .Values.B }}{{ .Value }}{{ end }} targets that appear to count the same stream. To count each event once, add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedTwice.md
-          summary: 'Job {{ .Labels.job }}: dashboards and alerts are adding up {{ with .Values.B }}{{ .Value }}{{ end }} replicas, so KPIs are too high.'
         labels:
           module: exporter
           severity: warning
@@ -3513,12 +3861,20 @@ groups:
         for: 0s
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: >-
+            Exporter {{ .Labels.instance }} of
+            {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} lost its saved counters and recounted the stream: totals that
+            span the restart may be far too high.
+          description: >-
+            In the last day, exporter {{ .Labels.instance }} of
+            {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} started counting from a different first event than before. Its
+            counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "57"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'In the last day, exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedAnew.md
-          summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} lost its saved counters and recounted the stream: totals that span the restart may be far too high.'
         labels:
           module: exporter
           severity: warning
@@ -3577,12 +3933,16 @@ groups:
         for: 1m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: 'Job {{ .Labels.job }}: the NATS stream does not match the exporter''s checkpoint, so the exporter has stopped counting events.'
+          description: >-
+            The stream differs from the checkpoint (the saved counters and stream position) in the field "{{ .Labels.field }}". The exporter serves no KPIs until
+            you resolve the mismatch as described in the runbook.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "7"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'The stream differs from the checkpoint (the saved counters and stream position) in the field "{{ .Labels.field }}". The exporter serves no KPIs until you resolve the mismatch as described in the runbook.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamIdentityBroken.md
-          summary: 'Job {{ .Labels.job }}: the NATS stream does not match the exporter''s checkpoint, so the exporter has stopped counting events.'
         labels:
           module: exporter
           severity: critical
@@ -3641,12 +4001,16 @@ groups:
         for: 0s
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: 'Job {{ .Labels.job }}: the NATS server lost its newest messages (about {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour), so KPIs may be too low.'
+          description: >-
+            The usual cause is a power failure. The number includes only messages that the exporter had already counted, and they remain in the KPIs. An unknown
+            number of unread messages may also be lost, and their events will never be counted.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "9"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'The usual cause is a power failure. The number includes only messages that the exporter had already counted, and they remain in the KPIs. An unknown number of unread messages may also be lost, and their events will never be counted.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerLostMessages.md
-          summary: 'Job {{ .Labels.job }}: the NATS server lost its newest messages (about {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour), so KPIs may be too low.'
         labels:
           module: exporter
           severity: warning
@@ -3707,12 +4071,19 @@ groups:
         for: 10m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: >-
+            Exporter {{ .Labels.instance }} of
+            {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} is behind the NATS stream (message backlog
+            {{ with .Values.B }}{{ .Value | humanize }}{{ end }}): KPIs are out of date.
+          description: >-
+            The exporter has not yet processed all messages in the stream. The threshold is a backlog of 10000 messages, or any backlog if the exporter has made
+            no progress for 15 minutes.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "11"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'The exporter has not yet processed all messages in the stream. The threshold is a backlog of 10000 messages, or any backlog if the exporter has made no progress for 15 minutes.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterLagging.md
-          summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} is behind the NATS stream (message backlog {{ with .Values.B }}{{ .Value | humanize }}{{ end }}): KPIs are out of date.'
         labels:
           module: exporter
           severity: warning
@@ -3771,12 +4142,19 @@ groups:
         for: 5m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: >-
+            Exporter {{ .Labels.instance }} of
+            {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: the last checkpoint is
+            {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} old (threshold 5 minutes).
+          description: >-
+            The exporter is not saving its counters to disk. After a crash, it would have to reprocess all messages since the last checkpoint. That works only if
+            the stream still contains those messages.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "57"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'The exporter is not saving its counters to disk. After a crash, it would have to reprocess all messages since the last checkpoint. That works only if the stream still contains those messages.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCheckpointStale.md
-          summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: the last checkpoint is {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} old (threshold 5 minutes).'
         labels:
           module: exporter
           severity: warning
@@ -3795,9 +4173,13 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                min by (cluster, namespace, job, basis) (bot_exporter_state_digest_sequence
-                and on (job, basis, slot) (stddev by (job, basis, slot) (bot_exporter_state_digest) > 0
-                and stddev by (job, basis, slot) (bot_exporter_state_digest_sequence) == 0))
+                min by (cluster, namespace, job, basis) (
+                  bot_exporter_state_digest_sequence
+                  and on (job, basis, slot) (
+                    stddev by (job, basis, slot) (bot_exporter_state_digest) > 0
+                    and stddev by (job, basis, slot) (bot_exporter_state_digest_sequence) == 0
+                  )
+                )
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3838,12 +4220,16 @@ groups:
         for: 0s
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: 'Job {{ .Labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.'
+          description: >-
+            Replicas of job {{ .Labels.job }} had different states after processing stream message
+            {{ with .Values.B }}{{ .Value }}{{ end }}. Their states should be identical, because they use the same stream, configuration and pseudonymization key.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "55"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'Replicas of job {{ .Labels.job }} had different states after processing stream message {{ with .Values.B }}{{ .Value }}{{ end }}. Their states should be identical, because they use the same stream, configuration and pseudonymization key.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReplicasDiverged.md
-          summary: 'Job {{ .Labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.'
         labels:
           module: exporter
           severity: warning
@@ -3902,12 +4288,18 @@ groups:
         for: 5m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: >-
+            Exporter {{ .Labels.instance }} of
+            {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} failed to reload its configuration file: the next restart may
+            fail.
+          description: >-
+            The exporter could not read or apply its configuration file, and is still using the previous configuration. Fix the file before the exporter restarts.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "57"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'The exporter could not read or apply its configuration file, and is still using the previous configuration. Fix the file before the exporter restarts.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotConfigReloadFailed.md
-          summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} failed to reload its configuration file: the next restart may fail.'
         labels:
           module: exporter
           severity: warning
@@ -3966,12 +4358,18 @@ groups:
         for: 10m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: >-
+            Exporter {{ .Labels.instance }} of
+            {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: its clock and the NATS server's clock differ by
+            {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} (threshold 1 minute).
+          description: >-
+            One of the two clocks is wrong. The exporter uses the NATS server's timestamps to place events in time, so event times may be wrong.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "46"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'One of the two clocks is wrong. The exporter uses the NATS server''s timestamps to place events in time, so event times may be wrong.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
-          summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: its clock and the NATS server''s clock differ by {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} (threshold 1 minute).'
         labels:
           module: exporter
           severity: warning
@@ -4030,12 +4428,20 @@ groups:
         for: 0s
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: >-
+            Exporter {{ .Labels.instance }} of
+            {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: no chats will close until
+            {{ with .Values.B }}{{ .Value | humanizeTimestamp }}{{ end }}, because the NATS server's clock was ahead.
+          description: >-
+            NATS stored messages with future timestamps before its clock was corrected. Until real time reaches
+            {{ with .Values.B }}{{ .Value | humanizeTimestamp }}{{ end }}, the exporter does not close chats, start a new day, or remove users from rolling
+            windows. Message totals still update.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "46"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'NATS stored messages with future timestamps before its clock was corrected. Until real time reaches {{ with .Values.B }}{{ .Value | humanizeTimestamp }}{{ end }}, the exporter does not close chats, start a new day, or remove users from rolling windows. Message totals still update.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
-          summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: no chats will close until {{ with .Values.B }}{{ .Value | humanizeTimestamp }}{{ end }}, because the NATS server''s clock was ahead.'
         labels:
           module: exporter
           severity: warning
@@ -4095,12 +4501,16 @@ groups:
         for: 5m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: 'Job {{ .Labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low or not updating.'
+          description: >-
+            The exporter looks healthy, but there is a problem with the "{{ .Labels.setting }}" setting of its NATS stream. The runbook explains how to check this
+            setting.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "18"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'The exporter looks healthy, but there is a problem with the "{{ .Labels.setting }}" setting of its NATS stream. The runbook explains how to check this setting.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamUnread.md
-          summary: 'Job {{ .Labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low or not updating.'
         labels:
           module: exporter
           severity: critical
@@ -4159,12 +4569,18 @@ groups:
         for: 15m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: >-
+            Exporter {{ .Labels.instance }} of
+            {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: the KPI metrics use
+            {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the series limit (threshold 90%).
+          description: >-
+            When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other label values together as __other__.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "57"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other label values together as __other__.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
-          summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: the KPI metrics use {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the series limit (threshold 90%).'
         labels:
           module: exporter
           severity: warning
@@ -4223,12 +4639,16 @@ groups:
         for: 15m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: 'Job {{ .Labels.job }}: Prometheus stores no classic histograms, so BotSilent and other alerts cannot fire.'
+          description: >-
+            Prometheus probably scrapes only native histograms. Add always_scrape_classic_histograms: true to the scrape job. In Prometheus 2, the setting is
+            scrape_classic_histograms.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "57"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'Prometheus probably scrapes only native histograms. Add always_scrape_classic_histograms: true to the scrape job. In Prometheus 2, the setting is scrape_classic_histograms.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
-          summary: 'Job {{ .Labels.job }}: Prometheus stores no classic histograms, so BotSilent and other alerts cannot fire.'
         labels:
           module: exporter
           severity: warning
@@ -4248,8 +4668,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                group by (cluster, namespace, job) (last_over_time(bot_messages_total{sender="user"}[5m]) > 0
-                unless on (cluster, namespace, job, partition) (last_over_time(bot_silence_seconds[5m]) and on (cluster, namespace, job, partition) last_over_time(bot_baseline_deviation[5m])))
+                group by (cluster, namespace, job) (
+                  last_over_time(bot_messages_total{sender="user"}[5m]) > 0
+                  unless on (cluster, namespace, job, partition) (last_over_time(bot_silence_seconds[5m]) and on (cluster, namespace, job, partition) last_over_time(bot_baseline_deviation[5m]))
+                )
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -4290,12 +4712,15 @@ groups:
         for: 15m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: 'Job {{ .Labels.job }}: Prometheus lacks the exporter''s gauges, so BotTrafficStopped and other alerts cannot fire.'
+          description: >-
+            The exporter is older than the rules, or the scrape job drops series.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "57"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery .Labels.job }}
-          description: 'The exporter is older than the rules, or the scrape job drops series.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
-          summary: 'Job {{ .Labels.job }}: Prometheus lacks the exporter''s gauges, so BotTrafficStopped and other alerts cannot fire.'
         labels:
           module: exporter
           severity: warning
@@ -4355,12 +4780,18 @@ groups:
         for: 10m
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: >-
+            Job {{ .Labels.job }}: the oldest unprocessed span is
+            {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} old (threshold 2 minutes), so chats from traces are counted late.
+          description: >-
+            The receivers of job {{ .Labels.job }} have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span
+            stream deletes these spans before they are processed, their chats are lost.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "61"
           dashboard_url: http://localhost:3000/d/bot-exporter
-          description: 'The receivers of job {{ .Labels.job }} have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span stream deletes these spans before they are processed, their chats are lost.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLagging.md
-          summary: 'Job {{ .Labels.job }}: the oldest unprocessed span is {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} old (threshold 2 minutes), so chats from traces are counted late.'
         labels:
           module: exporter
           severity: warning
@@ -4379,9 +4810,11 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (cluster, namespace, job) (sum without (reason) (last_over_time(bot_exporter_receive_lost_spans_total[1h])) > 0
-                and last_over_time(process_start_time_seconds[1h]) > time() - 3600
-                or sum without (reason) (increase(bot_exporter_receive_lost_spans_total[1h]))) > 0
+                sum by (cluster, namespace, job) (
+                  sum without (reason) (last_over_time(bot_exporter_receive_lost_spans_total[1h])) > 0
+                  and last_over_time(process_start_time_seconds[1h]) > time() - 3600
+                  or sum without (reason) (increase(bot_exporter_receive_lost_spans_total[1h]))
+                ) > 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -4422,12 +4855,17 @@ groups:
         for: 0s
         missing_series_evals_to_resolve: 1
         annotations:
+          summary: 'Job {{ .Labels.job }}: accepted spans were lost, so chats from traces are missing from the KPIs.'
+          description: >-
+            The receivers of job {{ .Labels.job }} lost messages from the span stream (about
+            {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour). Each message can hold several spans. The KPIs for this period will stay
+            too low.
+            {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
+            {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
           __panelId__: "62"
           dashboard_url: http://localhost:3000/d/bot-exporter
-          description: 'The receivers of job {{ .Labels.job }} lost messages from the span stream (about {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour). Each message can hold several spans. The KPIs for this period will stay too low.{{ with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}{{ with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLostSpans.md
-          summary: 'Job {{ .Labels.job }}: accepted spans were lost, so chats from traces are missing from the KPIs.'
         labels:
           module: exporter
           severity: warning
