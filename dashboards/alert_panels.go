@@ -175,8 +175,11 @@ func (b *board) alertList() *panel {
 		labelColumn("Bot", metric.Bot, minWidth(80)).
 		labelColumn("Channel", metric.Channel).
 		labelColumn("Segment", alertSegment).
-		labelColumn("Tool", alertTool).
-		labelColumn("Severity", severity, cellWidth(84), coloredText(), mapped(severityMapping)).
+		labelColumn("Tool", alertTool)
+	if len(b.alertsByCauseKPI()) > 0 {
+		p.labelColumn("Likely cause", self.Cause, minWidth(260))
+	}
+	p.labelColumn("Severity", severity, cellWidth(84), coloredText(), mapped(severityMapping)).
 		addColumn(alertModule.Name, alertModule.Name, hide()).
 		addColumn(alertRule.Name, "Range", append(hide(), mapped(b.rangeMappings()...))).
 		addColumn(alertState.Name, "Runbook", b.runbookCell())
@@ -186,6 +189,7 @@ func (b *board) alertList() *panel {
 	oldest := b.withIncidentView(starts.Lowest(subject...))
 	since := oldest.JoinLabels(alertRule, alertName, alertBaseline, alertWindow, incidentView).
 		Min(append(subject, severity, alertModule, alertRule, alertState)...)
+	since = b.withLikelyCause(since)
 	since = withBotAndChannel(promql.Number(1000).Mul(since)).ReplaceLabel(severity, severity, "info", infoSortedLast)
 	p.column("Since", since, unit("time:[firing since] MMM D, HH:mm"), cellWidth(210))
 
@@ -193,6 +197,33 @@ func (b *board) alertList() *panel {
 	o.ShowHeader = false // leaves room for another alert
 	o.SortBy = []common.TableSortByFieldState{{DisplayName: "Severity", Desc: new(false)}, {DisplayName: "Since", Desc: new(true)}}
 	return p.noValue("No Prometheus alerts are firing").atPresent()
+}
+
+// alertsByCauseKPI returns the names of the dashboard's own alerts whose causes the exporter searches for.
+func (b *board) alertsByCauseKPI() map[string]string {
+	names := map[string]string{}
+	for _, a := range b.alertRules {
+		if a.CauseKPI != "" && collectors.DashboardOf(a.Module) == b.UID {
+			names[a.CauseKPI] = a.Name
+		}
+	}
+	return names
+}
+
+// withLikelyCause adds the label cause to the alerts for which an exporter has named a cause. Without any, the table has no such column.
+func (b *board) withLikelyCause(e promql.Expr) promql.Expr {
+	names := b.alertsByCauseKPI()
+	if len(names) == 0 {
+		return e
+	}
+	named := b.of(self.IncidentCause).Not(self.Cause, "").Each().ReplaceLabel(self.Cause, self.Cause, "(.+)", "Likely cause: $1")
+	for _, kpi := range slices.Sorted(maps.Keys(names)) {
+		named = named.ReplaceLabel(self.CauseKPI, alertName, kpi, names[kpi])
+	}
+	alert := []metric.Label{alertName, metric.Bot, metric.Channel}
+	onePerAlert := named.Max(append(alert, self.Cause)...).Lowest(alert...) // replicas and partitions may disagree
+	all := onePerAlert.OrIgnoring(self.Cause, promql.Scope{}.Of(alerts).Each().Max(alert...))
+	return e.MulCopying([]metric.Label{self.Cause}, all, alert...)
 }
 
 // withBotAndChannel makes the links of an alert without a bot or a channel select all of them.

@@ -42,7 +42,7 @@ func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheu
 func TestQueriesAreShort(t *testing.T) {
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		if strings.Contains(where, "/Firing alerts/") { // most of this query finds the time range of each link
-			require.LessOrEqual(t, len(q.Expr), 1300, where)
+			require.LessOrEqual(t, len(q.Expr), 1300+350*strings.Count(q.Expr, "Likely cause"), where)
 			return
 		}
 		if strings.Contains(where, "/Alert history") { // these queries also build their links
