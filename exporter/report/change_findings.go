@@ -43,6 +43,7 @@ type findings struct {
 	worse, better changeGroup
 	evaluators    changeGroup          // the evaluation scores that changed, which are neither better nor worse
 	noChangeNote  string               // set if the periods were compared and nothing changed significantly
+	recoveryNote  string               // names the KPIs that are back to usual
 	verdicts      map[verdictID]string // for each tested KPI; see Report.verdict
 }
 
@@ -72,7 +73,7 @@ func (r *Report) significantChanges() findings {
 			tests++
 		}
 	}
-	var ofKPIs, ofEvaluators []change
+	var ofKPIs, ofEvaluators, recovered []change
 	for _, s := range all {
 		verdict := r.timeline.verdict(s, tests)
 		c := r.changeOf(s, verdict, tests)
@@ -86,6 +87,8 @@ func (r *Report) significantChanges() findings {
 			f.verdicts[verdictID{s.row.KPI, allBots}] = mark // A KPI's last series is its total or its only bot.
 		}
 		switch {
+		case c == nil && s.bot() != allBots && r.timeline.isBackToUsual(s):
+			recovered = append(recovered, change{Row: s.row, significance: s.improvement(s.now, s.before)})
 		case c == nil:
 		case s.kpi.NoDirection:
 			ofEvaluators = append(ofEvaluators, *c)
@@ -99,7 +102,8 @@ func (r *Report) significantChanges() findings {
 	}
 	f.evaluators, _ = mostSignificant(ofEvaluators)
 	f.evaluators.note = strings.TrimSpace("The meaning of a high score depends on the evaluator. " + f.evaluators.note)
-	if _, missing := r.comparisonGap(); len(ofKPIs)+len(ofEvaluators) == 0 && !missing && r.isCompared() {
+	f.recoveryNote = describeRecoveries(recovered)
+	if _, missing := r.comparisonGap(); len(ofKPIs)+len(ofEvaluators)+len(recovered) == 0 && !missing && r.isCompared() {
 		f.noChangeNote = "No rate, score or response time of any bot changed significantly from its usual value. " +
 			"A short period or a small channel can have too few chats to show a change."
 	}

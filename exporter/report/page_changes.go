@@ -54,6 +54,9 @@ func (b *pageBuilder) changeLists(s *summary) (lists []changeList) {
 	if len(s.evaluators.changes) > 0 {
 		lists = append(lists, b.changeList("Evaluation scores that changed", "", s.evaluators))
 	}
+	if s.recoveryNote != "" {
+		lists = append(lists, changeList{Title: "Back to usual", Note: s.recoveryNote})
+	}
 	return lists
 }
 

@@ -107,6 +107,9 @@ func (s *summary) asTables() (list []Table) {
 	add("Significantly worse", s.worse)
 	add("Significantly better", s.better)
 	add("Significantly changed evaluation scores", s.evaluators)
+	if s.recoveryNote != "" {
+		list = append(list, Table{Title: "Back to usual", Note: s.recoveryNote})
+	}
 	if s.noChangeNote != "" {
 		list = append(list, Table{Title: "Significant changes", Note: s.noChangeNote})
 	}
