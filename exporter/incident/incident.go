@@ -1,9 +1,8 @@
-// Package incident reads the open incidents from the gauges of the detector, for the web pages and for the search for causes.
+// Package incident reads the open incidents from the gauges of the detector, and lists them for the web pages.
 package incident
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -13,6 +12,22 @@ import (
 
 // Subject holds the label values of a series of a gauge such as [collectors.IncidentStart].
 type Subject struct{ Bot, Channel, KPI, Tool, Segment, Outcome, Evaluator, Direction string }
+
+// kpiTitles has the words for the values of the label kpi, or of the label outcome if a series has it.
+var kpiTitles = map[string]string{
+	"handover": "Handover rate", "fallback": "Fallback rate", "abandonment": "Abandonment rate", "negative_feedback": "Negative feedback rate",
+	"llm_errors": "LLM error rate", "tool_errors": "Tool error rate", "escalated": "Escalation rate", "abandoned": "Abandonment rate",
+	"csat": "CSAT", "evaluation_score": "Evaluation score",
+	"ratings": "Share of chats with a rating", "acceptances": "Share of accepted handovers",
+	"llm_calls": "Share of responses with an LLM call", "user_messages": "Share of the usual traffic",
+}
+
+// Title returns the name of the KPI in words.
+func (s Subject) Title() string { return kpiTitles[cmp.Or(s.Outcome, s.KPI)] }
+
+func (s Subject) labels() []string {
+	return []string{s.Bot, s.Channel, s.KPI, s.Tool, s.Segment, s.Outcome, s.Evaluator, s.Direction}
+}
 
 // Incident is a time in which a KPI differs from its usual value.
 type Incident struct {
@@ -27,6 +42,18 @@ type Incident struct {
 type Cause struct {
 	Name     string // such as `topic "returns"`; empty if no single cause stands out
 	Evidence string // a sentence with figures
+}
+
+// Headline returns the result of the search as a sentence, or "" if nothing is known.
+func (c Cause) Headline() string {
+	switch {
+	case c.Name != "":
+		return "Likely cause: " + c.Name + "."
+	case c.Evidence != "":
+		return "No single cause stands out so far."
+	default:
+		return ""
+	}
 }
 
 // Open returns the incidents that a scrape at the given time would show, the oldest first.
@@ -53,10 +80,7 @@ func Open(set *collectors.Set, now time.Time) (open []Incident) {
 		open = append(open, i)
 	}
 	slices.SortFunc(open, func(a, b Incident) int {
-		if order := a.Since.Compare(b.Since); order != 0 {
-			return order
-		}
-		return cmp.Compare(fmt.Sprint(a.Subject), fmt.Sprint(b.Subject))
+		return cmp.Or(a.Since.Compare(b.Since), slices.Compare(a.labels(), b.labels()))
 	})
 	return open
 }

@@ -2,7 +2,6 @@ package report
 
 import (
 	"cmp"
-	"io"
 	"net/url"
 	"slices"
 	"strconv"
@@ -139,7 +138,7 @@ func TestLocationLinksToItsRowOrChannel(t *testing.T) {
 		require.NoError(t, err)
 		assert.Equal(t, query+"&from=2026-03-11&to=2026-03-13", address.RawQuery)
 		r = mustMake(t, source, Options{Period: r.Period, Bot: "shop", Channel: address.Query().Get("channel")}.Charted())
-		assert.Contains(t, render(t, func(w io.Writer) error { return r.Page(w, controls) }), ` id="`+address.Fragment+`"`)
+		assert.Contains(t, servedPage(t, r, controls), ` id="`+address.Fragment+`"`)
 	}
 }
 

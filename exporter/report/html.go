@@ -5,7 +5,7 @@ import (
 	"crypto/sha256"
 	"embed"
 	"encoding/base64"
-	"fmt"
+	"errors"
 	"html/template"
 	"io"
 	"strings"
@@ -51,34 +51,18 @@ type pageData struct {
 // significant changes, and then has a section for each module. It loads no other files, and is complete without its script.
 func (r *Report) HTML(w io.Writer) error { return document.Execute(w, r.page(nil)) }
 
-// Page writes the same page as HTML, with a period picker, filters, downloads and a link to the status page.
-func (r *Report) Page(w io.Writer, c Controls) error {
+// Page is a rendered page in two parts, so that a server can cache it and still show the current incidents between them.
+type Page struct{ Top, Rest template.HTML }
+
+// Page returns the same page as HTML, with a period picker, filters, downloads and a link to the status page.
+func (r *Report) Page(c Controls) (Page, error) {
 	c.Now = c.Now.In(r.Period.From.Location())
 	view := c.view(r.Period.requested)
 	view.Downloads = []link{{Text: "CSV", URL: c.url("csv")}, {Text: "JSON", URL: c.url("json")}}
-	return document.Execute(w, r.page(view))
-}
-
-// statusLink is the link to the status page, exactly as page/page.html has it.
-const statusLink = `<a href="./">Status page</a>`
-
-// WithOpenIncidents returns a copy of the output of Page that links to the open incidents of a bot, or of all bots if bot is empty.
-// It is a separate step, so that a cached page has the current number.
-func WithOpenIncidents(page []byte, bot string, count int) []byte {
-	text := fmt.Sprintf("%d open incidents", count)
-	class := "open"
-	switch count {
-	case 0:
-		text = "No open incidents"
-		class = "muted"
-	case 1:
-		text = "1 open incident"
-	}
-	if bot != "" {
-		text += " for this bot"
-	}
-	link := fmt.Sprintf(`<a class="%s" href="./#incidents">%s</a> `, class, text)
-	return bytes.Replace(page, []byte(statusLink), []byte(link+statusLink), 1)
+	data := r.page(view)
+	var top, rest bytes.Buffer
+	err := errors.Join(document.ExecuteTemplate(&top, "top", data), document.ExecuteTemplate(&rest, "rest", data))
+	return Page{template.HTML(top.String()), template.HTML(rest.String())}, err //nolint:gosec // The templates have escaped all text.
 }
 
 // MessagePage writes a page that has the controls and a message instead of a report.

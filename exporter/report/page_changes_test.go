@@ -3,7 +3,6 @@ package report
 import (
 	"fmt"
 	"html"
-	"io"
 	"maps"
 	"net/url"
 	"regexp"
@@ -85,7 +84,7 @@ func TestWorseKPILinksToTheChartOnThePageOfItsBot(t *testing.T) {
 		require.Equal(t, url.Values{"from": {"2026-03-09"}, "to": {"2026-03-15"}, "channel": {"web"}, "bot": {entry.Bot}}, address.Query())
 		if pages[entry.Bot] == "" {
 			r := failingCalls(t, Pair{entry.Bot, "web"}, badWeekAndBadDay)
-			pages[entry.Bot] = render(t, func(w io.Writer) error { return r.Page(w, controls) })
+			pages[entry.Bot] = servedPage(t, r, controls)
 		}
 		assert.Equal(t, entry.Name, chartTitle(t, pages[entry.Bot], address.Fragment))
 	}
@@ -146,7 +145,7 @@ func TestIncidentLinksToItsOwnDays(t *testing.T) {
 	c.location = &location{split: &split{}, labels: "web"}
 
 	assert.Contains(t, b.urlOfLocation(&c), "bot=shop&channel=web&from=2026-03-11&to=2026-03-12#")
-	page := render(t, func(w io.Writer) error { return r.Page(w, controls) })
+	page := servedPage(t, r, controls)
 	assert.Equal(t, 1, strings.Count(page, `href="report?bot=shop&amp;from=2026-03-11&amp;to=2026-03-12">shop from 11 to 12 March</a>`))
 }
 

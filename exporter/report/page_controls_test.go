@@ -1,12 +1,12 @@
 package report
 
 import (
-	"io"
 	"regexp"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
@@ -15,7 +15,7 @@ func TestServedPageHasTheControlsOfItsSelection(t *testing.T) {
 	c := Controls{From: "now-1w/w", To: "2026-12-13", Bot: "shop", Channel: "sms", Bots: []string{"bank", "shop"},
 		Channels: []string{"web"}, Now: pageNow}
 	r := chartedReport(t, fixedSource{"Chats": {"bank": {1, 2}}}, c.From, c.To)
-	page := render(t, func(w io.Writer) error { return r.Page(w, c) })
+	page := servedPage(t, r, c)
 	golden.File(t, "testdata/controls.html", regexp.MustCompile(`(?s)<body>.*</form>`).FindString(page)+"\n")
 	const period = `from=now-1w%2Fw&amp;to=2026-12-13"[^>]*>`
 	for _, link := range []string{
@@ -41,4 +41,11 @@ func TestMenusOfferTheSelectedValueOnce(t *testing.T) {
 			assert.Equal(t, want, m.Choices, "%s=%s", m.Name, selected)
 		}
 	}
+}
+
+func servedPage(t *testing.T, r *Report, c Controls) string {
+	t.Helper()
+	page, err := r.Page(c)
+	require.NoError(t, err)
+	return string(page.Top + page.Rest)
 }

@@ -62,6 +62,7 @@ type Options struct {
 	ConnectionFlags []string        // non-default flags that other commands need to reach the stream
 	SettingFlags    []string        // flags that make other commands count events like this exporter
 	ReportFlags     []string        // flags that make the report command read the history
+	WhyFlags        []string        // further flags for the why command
 	Receiver        *url.URL        // URL of the receiver in this process; may be nil
 	SendCommand     string          // shell command that sends a sample event to that receiver
 	TypePrefix      string          // prefix of event types; empty selects the default
@@ -72,6 +73,7 @@ type Options struct {
 	RejectedReads func() map[string]float64 // counts the GET and HEAD requests that the receiver rejected, by reason; may be nil
 
 	Cause func(incident.Subject) incident.Cause // returns the likely cause of an open incident; may be nil
+	Zone  *time.Location                        // the time zone of the report; nil means UTC
 }
 
 // Handler returns the handler for /metrics, the health checks, the status page, the report, the current

@@ -18,6 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
+	"github.com/bot-exporter/bot-exporter/exporter/incident"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
@@ -26,13 +27,13 @@ import (
 //go:embed status_page.html
 var statusPageHTML string
 
-var statusPageTemplate = template.Must(template.New("status").Funcs(template.FuncMap{
+var statusPageTemplate = incident.MustParsePage(statusPageHTML, template.FuncMap{
 	"formatValue": report.FormatValue,
 	"count":       func(v float64) string { return report.FormatValue(collectors.Chats.Unit, v) },
 	"percent":     func(v float64) string { return report.FormatValue(collectors.Containment.Unit, v) },
 	"score":       func(v float64) string { return report.FormatValue(collectors.AverageCSAT.Unit, v) },
 	"ago":         formatAgo,
-}).Parse(statusPageHTML))
+})
 
 type statusPageData struct {
 	Status  engine.Status
@@ -42,7 +43,7 @@ type statusPageData struct {
 	Now     time.Time
 
 	Bots       botTable
-	Incidents  *incidentTable
+	Incidents  incidentSection
 	Totals     []*report.Row // numbers of counted, rejected, duplicate and lost events
 	Incomplete []moduleNeeds
 	Dashboards []dashboardLink
@@ -51,6 +52,7 @@ type statusPageData struct {
 	From          string // first date of a report on all events; empty if the default report on last week has enough data
 	ReportCommand string
 	CheckCommand  string
+	WhyCommand    string
 
 	Receiver    *url.URL // nil if this process has no receiver
 	SendCommand string
@@ -121,7 +123,7 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 		if data.Status.ServesKPIs() {
 			data.Rejects = g.engine.Rejects()
 			data.RejectReasons = recentRejectReasons(data.Rejects, data.Status.Clock)
-			data.Incidents = newIncidentTable(kpis.Families())
+			data.Incidents = newIncidentSection(g.engine, kpis.Families(), data.Now, o)
 			var err error
 			if data.Bots, err = newBotTable(kpis.Families(), g.engine.BotProblems(), services, data.Now, o.Windows); err != nil {
 				return err
@@ -148,6 +150,7 @@ func (d *statusPageData) suggestCommands(o Options) {
 	flags := slices.Concat(from, shared, o.ReportFlags, []string{"--output=report.html"})
 	d.ReportCommand = "bot-exporter report " + strings.Join(flags, " ")
 	d.CheckCommand = strings.Join(slices.Concat([]string{"bot-exporter check --nats"}, shared), " ")
+	d.WhyCommand = strings.Join(slices.Concat([]string{"bot-exporter why 'Containment rate'"}, shared, o.WhyFlags), " ")
 }
 
 // summarizeModules fills in the totals of the stream and the modules that have no data yet.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/incident"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -36,14 +37,16 @@ func TestStatusPageListsOpenIncidentsAndLearningBots(t *testing.T) {
 	page := statusPageOf(t, list) // no later message ends the minute
 	section := regexp.MustCompile(`(?s)<section id="incidents">.*?</section>`).FindString(page)
 	var lines []string
-	for _, line := range regexp.MustCompile(`<(tr><td|li)>.*</(tr|li)>`).FindAllString(section, -1) {
-		lines = append(lines, strings.Trim(regexp.MustCompile(`(<[^>]*>)+`).ReplaceAllString(line, "|"), "|"))
+	for _, line := range regexp.MustCompile(`<(h3|li)>.*</(h3|li)>`).FindAllString(section, -1) {
+		lines = append(lines, regexp.MustCompile(`<[^>]*>`).ReplaceAllString(line, ""))
 	}
-	since := start.Format("2006-01-02 15:04")
+	since := start.Format("Jan 2 15:04 UTC")
 	require.Equal(t, []string{
-		"&lt;i&gt;shop|web|LLM error rate is up|" + since + "|100.0%|0.0%|100|No",
-		"&lt;i&gt;shop|web|Tool error rate of &lt;b&gt;search is up|" + since + "|100.0%|0.0%|100|No",
-		"&lt;i&gt;shop|web|Evaluation score from tone is down|" + since + "|0.10|0.80|100|By another incident",
+		"Bot &lt;i&gt;shop, since about " + since,
+		"LLM error rate is up on web: 100.0%, usually 0.0% (100 observations since " + since + ").",
+		"Tool error rate of &lt;b&gt;search is up on web: 100.0%, usually 0.0% (100 observations since " + since + ").",
+		"Evaluation score from tone is down on web: 0.10, usually 0.80 (100 observations since " + since + "). " +
+			"Another incident explains this change, so by default it has no alert of its own.",
 		"&lt;i&gt;shop on web: CSAT",
 	}, lines)
 
@@ -51,7 +54,8 @@ func TestStatusPageListsOpenIncidentsAndLearningBots(t *testing.T) {
 	llm.Error = ""
 	send(100, recovery, llm) // Only a longer recovery ends the incident.
 	page = statusPageOf(t, list)
-	require.Contains(t, page, `LLM error rate is up<br><span class="good">Looks usual again since `+recovery.Format("2006-01-02 15:04"))
+	require.Contains(t, page, `LLM error rate is up on web <span class="good">(looks usual again)`)
+	require.Contains(t, page, "Looks usual again since "+recovery.Format("Jan 2 15:04 UTC"))
 	require.Equal(t, 1, strings.Count(page, "Looks usual again"))
 }
 
@@ -59,7 +63,7 @@ func TestEveryTestedKPIHasATitle(t *testing.T) {
 	for _, m := range collectors.Catalog() {
 		for _, b := range m.Baselines {
 			for i := range b.Measures {
-				title := gaugeLabels{KPI: b.Name, Outcome: b.Measures[i].Outcome}.Title()
+				title := incident.Subject{KPI: b.Name, Outcome: b.Measures[i].Outcome}.Title()
 				hasSeries := slices.Contains(collectors.BaselineDeviation.Label("kpi").Values, b.Name)
 				require.Equal(t, hasSeries, title != "", b.Name)
 			}

@@ -17,7 +17,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
@@ -93,42 +92,13 @@ func (h reportHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.writeMessage(w, q, j.result.err)
 	case q.format == "html":
 		w.Header().Set("Content-Type", contentTypes[q.format])
-		_, _ = w.Write(h.withOpenIncidents(j.result.files[q.format], q.bot))
+		_ = h.writePage(w, j.result.page, q.bot) // It fails only if the client is gone.
 	default:
 		name := j.result.fileName + "." + q.format
 		w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
 		w.Header().Set("Content-Type", contentTypes[q.format])
 		_, _ = w.Write(j.result.files[q.format])
 	}
-}
-
-// withOpenIncidents adds the number of incidents that the status page lists for a bot, or for all bots if bot is empty. Like the
-// status page, it says nothing while the exporter tests no KPI or withholds its KPIs.
-func (h reportHandler) withOpenIncidents(page []byte, bot string) []byte {
-	var isTested bool
-	var count int
-	now := time.Now().UnixNano()
-	h.engine.Read(func(set *collectors.Set) {
-		set.AnticipateIncidents(now)
-		for _, f := range set.Families() {
-			if f.Def() == collectors.BaselineDeviation {
-				isTested = f.Len() > 0
-			}
-			starts, ok := f.(metric.Scalars)
-			if !ok || f.Def() != collectors.IncidentStart {
-				continue
-			}
-			for i, start := range starts.Read(nil, now) {
-				if start > 0 && (bot == "" || f.Labels(nil, i)[0] == bot) {
-					count++
-				}
-			}
-		}
-	})
-	if !isTested {
-		return page
-	}
-	return report.WithOpenIncidents(page, bot, count)
 }
 
 // wait waits for a job, leaves it, and reports whether it has finished. It returns early if the client

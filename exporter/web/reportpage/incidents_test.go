@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"regexp"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -12,9 +13,10 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/incident"
 )
 
-func TestCachedReportHasTheCurrentNumberOfOpenIncidents(t *testing.T) {
+func TestCachedReportHasTheCurrentIncidents(t *testing.T) {
 	inReportBubble(t, func(t *testing.T, s *reportServer) {
 		set := collectors.New(collectors.Defaults())
 		s.Handler = s.reporter.Handler(engineWithSet{idleEngine(t), set})
@@ -25,27 +27,34 @@ func TestCachedReportHasTheCurrentNumberOfOpenIncidents(t *testing.T) {
 				set.Apply(at.UnixNano(), &e, nil)
 			}
 		}
-		link := func(query string) string {
+		section := func(query string) string {
 			w := s.get(query)
 			require.Equal(t, http.StatusOK, w.Code)
-			return regexp.MustCompile(`href="./#incidents">[^<]*`).FindString(w.Body.String())
+			require.True(t, strings.HasPrefix(w.Body.String(), "<!doctype html>"))
+			return regexp.MustCompile(`(?s)id="incidents".*?</section>`).FindString(w.Body.String())
 		}
-		const prefix, bot = `href="./#incidents">`, `a/"b"`
-		require.Empty(t, link(""), "no KPI is tested yet")
+		var cause incident.Cause
+		s.reporter.cfg.Cause = func(incident.Subject) incident.Cause { return cause }
+		bots := []string{"1", "2", "3", "4", "5", `a/"b"`}
+		for _, bot := range bots {
+			callTool(time.Now().Add(-25*time.Hour), bot, "")
+		}
+		require.Empty(t, section(""), "the report must not give an all-clear")
 
-		callTool(time.Now().Add(-25*time.Hour), bot, "")
-		callTool(time.Now().Add(-25*time.Hour), "bank", "")
-		require.Equal(t, prefix+"No open incidents", link(""))
-
-		callTool(time.Now().Add(-time.Hour), bot, "timeout")
-		callTool(time.Now().Add(-time.Hour), "bank", "timeout")
-		require.Equal(t, prefix+"2 open incidents", link(""))
+		for _, bot := range bots {
+			callTool(time.Now().Add(-time.Hour), bot, "timeout")
+		}
+		require.Equal(t, 5, strings.Count(section(""), "Tool error rate of orders is up on web."))
+		require.Contains(t, section(""), "Bots that are not listed: 1.")
+		cause = incident.Cause{Name: "model <m>", Evidence: "Figures."}
+		require.Contains(t, section(""), "<strong>Likely cause: model &lt;m&gt;.</strong> Figures.")
 		require.EqualValues(t, 1, s.started.Load(), "calculations")
-		require.Equal(t, prefix+"1 open incident for this bot", link("bot="+url.QueryEscape(bot)))
+
+		ofBot := section("bot=" + url.QueryEscape(bots[5]))
+		require.Equal(t, []string{"Bot a/&#34;b&#34;"}, regexp.MustCompile(`Bot [^,]*`).FindAllString(ofBot, -1))
 	})
 }
 
-// The status page links each incident to such an address.
 func TestReportWithOnlyAStartTimeEndsNow(t *testing.T) {
 	inReportBubble(t, func(t *testing.T, s *reportServer) {
 		for from, title := range map[string]string{

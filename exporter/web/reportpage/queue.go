@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/exporter/incident"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
@@ -35,6 +36,8 @@ type Config struct {
 	Log     *slog.Logger
 	Why     report.WhyCommand   // may be nil
 	Chats   report.ChatsCommand // may be nil
+
+	Cause func(incident.Subject) incident.Cause // returns the likely cause of an open incident; may be nil
 }
 
 // Reporter calculates the reports for /report, one at a time. Identical requests share a calculation,

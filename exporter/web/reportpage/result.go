@@ -29,7 +29,8 @@ var errReportFailed = &Error{http.StatusInternalServerError, "The report failed"
 
 // reportResult is a report in all formats, or the reason why there is none.
 type reportResult struct {
-	files    map[string][]byte // by format
+	page     report.Page
+	files    map[string][]byte // the downloads, by format
 	fileName string            // without an extension
 	err      *Error
 }
@@ -38,7 +39,7 @@ func (r *reportResult) size() (n int) {
 	for _, file := range r.files {
 		n += len(file)
 	}
-	return n
+	return n + len(r.page.Top) + len(r.page.Rest)
 }
 
 // calculate calculates and renders the report of a job. It recovers from panics, because it runs
@@ -127,10 +128,12 @@ func (r *Reporter) explain(ctx context.Context, err error) *Error {
 func renderReport(r *report.Report, c report.Controls) (reportResult, error) {
 	c.Bots = union(c.Bots, r.Bots)
 	c.Channels = union(c.Channels, r.Channels)
-	result := reportResult{files: map[string][]byte{}, fileName: reportFileName(r.Period, c.Bot, c.Channel)}
-	for format, write := range map[string]func(io.Writer) error{
-		"html": func(w io.Writer) error { return r.Page(w, c) }, "csv": r.CSV, "json": r.JSON,
-	} {
+	page, err := r.Page(c)
+	if err != nil {
+		return reportResult{}, fmt.Errorf("render html: %w", err)
+	}
+	result := reportResult{page: page, files: map[string][]byte{}, fileName: reportFileName(r.Period, c.Bot, c.Channel)}
+	for format, write := range map[string]func(io.Writer) error{"csv": r.CSV, "json": r.JSON} {
 		var b bytes.Buffer
 		if err := write(&b); err != nil {
 			return result, fmt.Errorf("render %s: %w", format, err)

@@ -1,0 +1,91 @@
+package incident
+
+import (
+	"html"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+var noon = time.Date(2026, 3, 2, 12, 0, 0, 0, time.UTC)
+
+func rise(bot, channel, kpi string) Incident {
+	return Incident{Subject: Subject{Bot: bot, Channel: channel, KPI: kpi, Direction: "up"}, Since: noon, Observations: 25, Observed: 0.52, Usual: 0.08}
+}
+
+func render(t *testing.T, o ListOptions, open ...Incident) string {
+	t.Helper()
+	var page strings.Builder
+	require.NoError(t, MustParsePage(`{{template "incidents by bot" .}}`, nil).Execute(&page, NewList(open, o)))
+	return page.String()
+}
+
+// texts returns the text of each element whose tag matches a pattern.
+func texts(page, tags string) (list []string) {
+	for _, line := range regexp.MustCompile(`<(`+tags+`)>.*`).FindAllString(page, -1) {
+		list = append(list, strings.TrimSpace(html.UnescapeString(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(line, ""))))
+	}
+	return list
+}
+
+func TestListGroupsIncidentsByBotAndCause(t *testing.T) {
+	causes := map[string]Cause{
+		"web": {`model "a"`, "On the web."}, "app": {`model "a"`, "In the app."}, "sms": {`topic "b"`, "By SMS."}, "voice": {"", "By voice."},
+	}
+	o := ListOptions{Zone: time.UTC, MaxBots: 2, Cause: func(s Subject) Cause { return causes[s.Channel] }}
+	recovering := rise("shop", "app", "handover")
+	recovering.Since = noon.Add(-time.Hour)
+	recovering.Recovering = noon
+	page := render(t, o, recovering, rise("bank", "voice", "handover"), rise("shop", "email", "handover"),
+		rise("shop", "web", "handover"), rise("shop", "sms", "handover"), rise("shop", "web", "fallback"))
+	assert.Equal(t, []string{
+		"Bot shop, since about Mar 2 11:00 UTC",
+		"Handover rate is up on web, app (looks usual again). Fallback rate is up on web.", `Likely cause: model "a". On the web.`,
+		"Handover rate is up on sms.", `Likely cause: topic "b". By SMS.`,
+		"Handover rate is up on email.",
+		"Bot bank, since about Mar 2 12:00 UTC",
+		"Handover rate is up on voice.", "No single cause stands out so far.",
+	}, texts(page, "h3|p"))
+	assert.Len(t, texts(page, "li"), 6)
+	assert.NotContains(t, page, "href", "the report is switched off")
+}
+
+func TestLinksSelectWholeDaysInTheZoneOfTheReport(t *testing.T) {
+	for offset, day := range map[int]string{-1: "2026-03-01", 0: "2026-03-02", 13: "2026-03-02"} {
+		page := render(t, ListOptions{Zone: time.FixedZone("X", offset*3600), HasReport: true, MaxBots: 1}, rise("a&b #", "web", "handover"))
+		assert.Equal(t, []string{
+			"report?bot=a%26b%20%23&from=" + day + "&to=today", "report?bot=a%26b%20%23&channel=web&from=" + day + "&to=today",
+		}, regexp.MustCompile(`report\?[^"]*`).FindAllString(html.UnescapeString(page), -1))
+	}
+}
+
+func TestNamesAndCausesStayText(t *testing.T) {
+	const markup = `"><img src=x>{{.}}`
+	o := ListOptions{Zone: time.UTC, HasReport: true, MaxBots: 1, Cause: func(Subject) Cause { return Cause{markup, markup} }}
+	page := render(t, o, Incident{Subject: Subject{Bot: markup, Channel: markup, Tool: markup, Segment: markup, Evaluator: markup}})
+	assert.NotContains(t, page, "<img")
+	assert.Contains(t, texts(page, "p"), "Likely cause: "+markup+". "+markup)
+}
+
+func TestLongListIsShortenedWithoutLosingACause(t *testing.T) {
+	open := []Incident{rise("bank", "web", "llm_errors")}
+	for n := range 200 {
+		i := rise("shop", "web", "tool_errors")
+		i.Tool = strconv.Itoa(n)
+		open = append(open, i)
+	}
+	open = append(open, rise("shop", "web", "handover"))
+	causes := map[string]Cause{"handover": {"x", "Figures."}}
+	o := ListOptions{Zone: time.UTC, MaxBots: 1, Cause: func(s Subject) Cause { return causes[s.KPI] }}
+	page := render(t, o, open...)
+	assert.Equal(t, 1, NewList(open, o).MoreBots)
+	assert.Equal(t, "Likely cause: x. Figures.", texts(page, "p")[1])
+	assert.Equal(t, 5, strings.Count(texts(page, "p")[2], "Tool error rate"))
+	assert.Equal(t, []string{"Figures for each channel, and 44 more KPIs"}, texts(page, "summary"))
+	assert.Equal(t, []string{"Incidents that are not listed: 151."}, texts(page, "li")[maxRows:])
+}
