@@ -26,12 +26,13 @@ const (
 	Tool
 	Guardrail
 	Custom
+	ReleaseTime // names a release event as a cause; no chat has this dimension
 )
 
 func (d Dimension) String() string {
 	return [...]string{
 		"bot", "channel", "language", "device", "browser", "source", "version", "segment",
-		"topic", "input", "agent", "provider", "model", "tool", "guardrail", "custom event",
+		"topic", "input", "agent", "provider", "model", "tool", "guardrail", "custom event", "release",
 	}[d]
 }
 

@@ -55,11 +55,25 @@ func (a Attributes) Names() []string {
 
 // String lists the attributes for human readers.
 func (a Attributes) String() string {
-	names := make([]string, len(a))
-	for i, v := range a {
-		names[i] = v.Quoted()
+	var names []string
+	for _, v := range a.withoutImplied() {
+		names = append(names, v.Quoted())
 	}
 	return strings.Join(names, ", ")
+}
+
+// withoutImplied leaves out a tool or a model that is also listed with an error.
+func (a Attributes) withoutImplied() Attributes {
+	return slices.DeleteFunc(slices.Clone(a), func(v chats.DimensionValue) bool {
+		return v.Error == "" && slices.ContainsFunc(a, func(other chats.DimensionValue) bool {
+			return other.Error != "" && other.Dimension == v.Dimension && other.Name == v.Name
+		})
+	})
+}
+
+// isSpecific reports whether the attributes say more than the bot and the channel, which an alert already names.
+func (a Attributes) isSpecific() bool {
+	return slices.ContainsFunc(a, func(v chats.DimensionValue) bool { return v.Dimension > chats.Channel })
 }
 
 // Share counts how many chats, replies or calls failed (Bad) out of how many in total (All).
@@ -99,6 +113,11 @@ type Cause struct {
 	ExpectedCases int
 	RuledOut      []chats.Dimension // set only if Values is nil; see sample.ruledOut
 	Chats         []string          // IDs of example chats with a failure, from different users
+	// Separate is set if the cause was found by searching one channel alone. That answer has its own period and kind of failure.
+	Separate *Answer
+
+	found    candidate
+	channels []string // see sample.explainedChannels
 }
 
 // compare compares the period [from, until] with the time before it, and finds what the additional
@@ -107,6 +126,11 @@ type Cause struct {
 func (c *Cases) compare(cases []judgedCase, from, until time.Time) Answer {
 	s := newSample(cases, c.Values)
 	s.calls = c.question.calls
+	if !s.calls {
+		s.universal = s.findUniversal(c.question.perTurn)
+	}
+	s.hasStart = !from.IsZero()
+	s.isOneOfMany = c.isOneOfMany
 	s.ownPastOnly = c.looksForSegment()
 	s.alwaysOpen = !c.question.ServiceDesk
 	s.zone = c.zone
@@ -124,6 +148,12 @@ func (c *Cases) compare(cases []judgedCase, from, until time.Time) Answer {
 			a = later
 			compared = part
 		}
+	}
+	if a.Causes != nil && !a.Causes[0].Values.isSpecific() && !c.question.ServiceDesk {
+		c.blameRelease(&a, compared)
+	}
+	for i := range a.Causes {
+		a.Causes[i].channels = compared.explainedChannels(a.Causes[i].found, a.Before.All)
 	}
 	a.Weighted = compared.weightedPercent(a)
 	if c.question.abandonment {
@@ -209,6 +239,7 @@ func (s *sample) describe(f finding, from, until time.Time) Answer {
 	}
 	for _, found := range f.causes {
 		cause := Cause{Values: s.attributes(found), Share: share(now, found), Before: share(before, found), Chats: exampleChats(now, found)}
+		cause.found = found
 		if was := cause.Before; found.factors != nil && was.All > 0 && !cause.clearlyWorseThan(was) {
 			cause.ExpectedCases = int(math.Round(float64(was.All) / float64(len(before)) * float64(len(now))))
 		}

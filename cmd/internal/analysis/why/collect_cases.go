@@ -69,6 +69,7 @@ type Cases struct {
 	sendersExpired bool               // that signal may have expired from the stream
 	clock          int64              // stream time of the last event, or the later time from AssumeQuietUntil
 	finished       bool               // all cases are in judged, and have all their factors
+	isOneOfMany    bool               // the cases are those of one channel, and the other channels are searched too
 	second         *Cases             // the cases of Question.second, which share the Reader
 }
 

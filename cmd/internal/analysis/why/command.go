@@ -50,11 +50,15 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			return 2, errors.New("invalid --chat-url: expected a URL that contains {chat} as a placeholder for the chat ID")
 		}
 		scope := readScope{span: span, bot: flags.Bot, channel: flags.Channel, segment: flags.Segment, maxEvents: *maxEvents}
+		scope.mayBeEncoded = true
 		read, err := readCases(ctx, in, question, scope)
 		if err != nil {
 			return 1, err
 		}
 		cases := read.cases
+		flags.Bot = cases.Bot
+		flags.Channel = cases.Channel
+		flags.Segment = cases.Segment
 		stored := read.Stored
 		end := time.Unix(0, read.set.Clock()).In(stored.To.Location())
 		if in.File != nil {
@@ -76,8 +80,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			return 1, err
 		}
 		answer := cases.Explain(span.From, span.To)
-		// The start in a notification can be older than the bot, or than the oldest stored event.
-		lacksPast := answer.Before.All == 0 && !answer.SideBySide && !question.Traffic
+		lacksPast := answer.lacksPast() && !question.Traffic
 		if lacksPast {
 			span.From = time.Time{}
 			answer = cases.Explain(span.From, span.To)

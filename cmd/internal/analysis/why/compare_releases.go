@@ -25,13 +25,14 @@ func (s *sample) compareReleases(a *Answer, from int) {
 	a.SideBySide = true
 	sides := newSample(slices.Concat(others, own), s.values)
 	sides.calls = s.calls
+	sides.universal = s.universal
 	sides.byRelease = true
 	found := sides.bestCandidate(len(others), keepAll)
 	if found.score == 0 {
 		return
 	}
 	found.factors = append(found.factors, id)
-	a.Causes = []Cause{{Values: s.attributes(found), Share: share(own, found), Chats: exampleChats(own, found)}}
+	a.Causes = []Cause{{Values: s.attributes(found), Share: share(own, found), Chats: exampleChats(own, found), found: found}}
 	a.Rest = &Group{Status: Unaffected, Now: share(others, candidate{})}
 	if rest := sides.rest([]candidate{found}, len(others)); rest != nil {
 		a.Rest = &Group{Status: rest.Status, Now: rest.Now.Plus(rest.Before)}

@@ -12,6 +12,10 @@
 //     evidence (evidence_scores.go) among the weighted cases (weighted_sample.go).
 //   - The comparison leaves out earlier outages (earlier_outages.go), and the time after the problem has ended (find_end.go).
 //   - If that finds nothing, a new version is compared with the versions that ran at the same time (compare_releases.go).
+//   - If nothing stands out, a release is named if the problem began with it (full_releases.go). An attribute that every chat has is
+//     never named (universal_attributes.go).
+//   - If the start is given, each channel that no cause explains is also searched alone (channel_causes.go).
+//   - Summarize reduces the answer to the cause of one channel, for notifications (summary.go).
 //   - A fall in traffic has no bad cases, so it is compared with earlier days instead (missing_chats.go).
 //   - A rise that recurs at the same local time on earlier days is a Pattern, not a Cause (daily_patterns.go).
 //   - The Answer also says who is affected (affected_groups.go), how abandoned chats ended (chat_endings.go), and whether more

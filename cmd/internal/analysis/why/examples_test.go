@@ -48,6 +48,7 @@ func stepEvent(t *testing.T, step string) event.Event {
 	args := strings.Split(step+"::", ":")
 	amount := uint64(1e9 * number(args[2]))
 	e, ok := map[string]event.Event{
+		"start":    {Kind: event.ChatStarted},
 		"ask":      {Kind: event.MessageUser, Input: event.InputText},
 		"reply":    {Kind: event.MessageBot},
 		"fallback": {Kind: event.MessageBot, Fallback: true},

@@ -12,12 +12,18 @@ func (c *Cases) Explain(from, until time.Time) Answer {
 	if c.question.Traffic {
 		return c.explainTraffic(from, until)
 	}
+	whole := c.explainTogether(c.Channel, from, until)
+	return c.withChannelCauses(&whole, from, until)
+}
+
+// explainTogether answers the question for all cases at once. The channel selects the timeouts, and can be empty.
+func (c *Cases) explainTogether(channel string, from, until time.Time) Answer {
 	a := c.explainRates(from, until)
 	if from.IsZero() || !c.question.abandonment {
 		return a
 	}
 	// Alerts and reports count the outcome of a chat when the chat times out, which can be a day after its last event.
-	timeouts := c.timeouts(c.Channel)
+	timeouts := c.timeouts(channel)
 	for _, delay := range slices.Compact([]time.Duration{timeouts.Idle, timeouts.Operator}) {
 		earlier := c.explainRates(from.Add(-delay), until)
 		isClearer := a.Causes == nil || earlier.evidence() > a.evidence()+minContrastScore
@@ -95,6 +101,9 @@ func baselineAmounts(cases []judgedCase, from time.Time) []float32 {
 	}
 	return amounts
 }
+
+// lacksPast reports whether there was nothing to compare with. The start of an incident can be older than the oldest stored event.
+func (a *Answer) lacksPast() bool { return a.Before.All == 0 && !a.SideBySide }
 
 func (a *Answer) isStrongerThan(b *Answer) bool {
 	if (a.Causes == nil) != (b.Causes == nil) {

@@ -124,5 +124,8 @@ func TestPairIsNamedWithoutTheSynonymOfAValue(t *testing.T) {
 // answer returns only the first result of explain.
 func (s *sample) answer(from, until time.Time) Answer {
 	a, _ := s.explain(from, until)
+	for i := range a.Causes {
+		a.Causes[i].found = candidate{} // not part of the output
+	}
 	return a
 }

@@ -48,6 +48,7 @@ func (r *result) writeText(out io.Writer) error {
 	}
 	r.writeRates(out)
 	r.writeStart(out)
+	r.writeSeparateSearches(out)
 	if r.SideBySide {
 		fmt.Fprintln(out, "The releases that ran at the same time were compared with each other.")
 	}
@@ -81,12 +82,11 @@ func (r *result) writeText(out io.Writer) error {
 	return r.read.writeText(out, r.Since)
 }
 
-func (r *result) clock(t time.Time) string { return t.In(r.zone).Format(timeLayout(t)) }
+const timeLayout = "2006-01-02 15:04 MST"
 
-// period returns a phrase such as "09:00 to 15:00". Both times have a date if the first needs it.
-func (r *result) period(from, to time.Time) string {
-	return r.clock(from) + " to " + to.In(r.zone).Format(timeLayout(from))
-}
+func (r *result) clock(t time.Time) string { return t.In(r.zone).Format(timeLayout) }
+
+func (r *result) period(from, to time.Time) string { return r.clock(from) + " to " + r.clock(to) }
 
 // writeRates prints the period of the problem, and the rates during, before and after it.
 func (r *result) writeRates(out io.Writer) {
@@ -119,6 +119,17 @@ func (r *result) writeStart(out io.Writer) {
 		fmt.Fprintln(out, "The problem began later than --from.")
 	case r.Since.Before(r.from):
 		fmt.Fprintln(out, "The problem began before --from. Alerts and reports show it later, because they count a chat when it times out.")
+	}
+}
+
+// writeSeparateSearches prints the period and the rates of each channel whose cause was found separately.
+func (r *result) writeSeparateSearches(out io.Writer) {
+	for i := range r.Causes {
+		if c := &r.Causes[i]; c.Separate != nil {
+			fmt.Fprintf(out, "The %s was also analyzed alone. ", printable(c.Values[len(c.Values)-1].Quoted()))
+			part := result{Answer: *c.Separate, question: c.Separate.Question, zone: r.zone}
+			part.writeRates(out)
+		}
 	}
 }
 
@@ -184,14 +195,6 @@ func (r *result) segmentSteps() (steps []string) {
 
 func chatURL(template, id string) string {
 	return strings.ReplaceAll(template, "{chat}", url.QueryEscape(id))
-}
-
-// timeLayout returns the layout for printing t. It omits the date if t is at most 12 hours ago.
-func timeLayout(t time.Time) string {
-	if time.Since(t) > 12*time.Hour {
-		return "2006-01-02 15:04 MST"
-	}
-	return "15:04"
 }
 
 // advice holds what printAnswer needs to suggest the next steps, in addition to the answer.
@@ -262,6 +265,9 @@ func printAnswer(out io.Writer, question *Question, a Answer, next advice, link 
 
 // describeCause returns a heading for a cause, followed by indented lines with its figures.
 func describeCause(question *Question, c *Cause, onlySegments bool) []string {
+	if c.Separate != nil {
+		question = c.Separate.Question
+	}
 	heading := "Likely cause: " + c.Values.String()
 	cases := "matching " + question.Cases
 	if c.Values == nil {

@@ -90,6 +90,10 @@ type causeJSON struct {
 	Before        shareJSON     `json:"before"`
 	ExpectedTotal *int          `json:"expected_total"` // set if the cause is a growth in traffic
 	ExampleChats  []exampleJSON `json:"example_chats"`
+	// These fields are present only if the cause was found by searching one channel alone.
+	Description string     `json:"description,omitempty"`
+	Since       *time.Time `json:"since,omitempty"`
+	Ended       *time.Time `json:"ended,omitempty"`
 }
 
 type releaseJSON struct {
@@ -119,6 +123,11 @@ func (r *result) writeJSON(out io.Writer) error {
 		cause := causeJSON{
 			Attributes: c.Values.Names(), Widespread: c.Values == nil,
 			Current: newShareJSON(c.Share), Before: newShareJSON(c.Before), ExampleChats: r.examplesJSON(c.Chats),
+		}
+		if own := c.Separate; own != nil {
+			cause.Description = own.Question.String()
+			cause.Since = r.timeJSON(own.Since)
+			cause.Ended = r.timeJSON(own.Ended)
 		}
 		if c.ExpectedCases > 0 {
 			cause.ExpectedTotal = &c.ExpectedCases

@@ -165,10 +165,10 @@ func TestWhyPointsToAGapNearTheStartOfTheProblem(t *testing.T) {
 	}
 }
 
-func TestWhyOmitsTheDateForTwelveHours(t *testing.T) {
+func TestRecentTimesHaveTheirZone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		require.Equal(t, "15:04", timeLayout(time.Now().Add(-12*time.Hour)))
-		require.Equal(t, "2006-01-02 15:04 MST", timeLayout(time.Now().Add(-12*time.Hour-1)))
+		r := result{zone: time.FixedZone("JST", 9*3600)}
+		require.Equal(t, "2000-01-01 09:00 JST", r.clock(time.Now()))
 	})
 }
 

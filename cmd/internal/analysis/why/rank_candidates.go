@@ -26,6 +26,12 @@ const (
 	// chats, replies or calls. In both counts, very active users have a lower weight (see
 	// userCorrelation).
 	minBad, minCases = 5, 8
+	// minBadSinceStart failures replace minCases if the start is given. A severe incident opens after so few chats that a broader
+	// attribute would otherwise get the blame, such as the agent of a broken topic.
+	minBadSinceStart = 6
+	// clearLead is the additional evidence that an attribute needs to appear in a notification, which has no figures to judge it by.
+	// It also applies to an attribute with fewer than minCases cases, and if each channel is searched alone.
+	clearLead = 1.5
 	// inherentRate is the failure rate from which an attribute counts as failing by design. An
 	// attribute that reached this rate before the problem began is not named as a cause. An example
 	// is an agent whose only job is to open tickets for human agents.
@@ -49,6 +55,7 @@ type candidate struct {
 	score   float64
 	// equivalents are attributes that have nearly the same cases as a factor. They are named with the factors, but need not match.
 	equivalents []uint32
+	isNarrow    bool // the candidate lacks a clearLead
 }
 
 func (c candidate) matches(in *judgedCase) bool {
@@ -65,12 +72,15 @@ func matchesAny(list []candidate, in *judgedCase) bool {
 // these situations:
 //
 //   - It occurs too rarely (see minCases).
-//   - Nearly all traffic has it, both now and before.
-//   - It nearly always failed before too (see inherentRate), and is not itself an error.
+//   - Nearly all traffic has it, both now and before, or it is universal (see findUniversal).
+//   - It nearly always failed before too (see inherentRate), and is neither an error nor a version.
 func (s *sample) canBeCause(n int, now, before, allNow, allBefore tally) bool {
 	isEverywhere := now.all >= nearly*allNow.all && before.all >= nearly*allBefore.all
-	failsByDesign := before.all >= minBad && before.bad >= inherentRate*before.all && s.values[n].Error == ""
-	return now.all >= minCases && !isEverywhere && !failsByDesign
+	v := s.values[n]
+	mayHaveHardJob := v.Error == "" && v.Dimension != chats.Version
+	failsByDesign := mayHaveHardJob && before.all >= minBad && before.bad >= inherentRate*before.all
+	isFrequent := now.all >= minCases || s.hasStart && now.bad >= minBadSinceStart
+	return isFrequent && !isEverywhere && !failsByDesign && !slices.Contains(s.universal, n)
 }
 
 // totals counts all traffic since and before the onset.
@@ -138,9 +148,15 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 	// win by a margin. One attribute must beat "everything got worse" by this penalty, and a
 	// combination of two must likewise beat one attribute.
 	penalty := math.Log(float64(tried))
+	clearMargin := penalty + clearLead
+	if s.isOneOfMany {
+		penalty = clearMargin
+	}
+	bar := max(overall.score, s.engagedScore(from, keep, all))
 	best := overall
+	best.score = bar
 	margin := 2 * penalty
-	beatsOverall := func(score float64) bool { return overall.score == 0 || score > overall.score+penalty }
+	beatsOverall := func(score float64) bool { return bar == 0 || score > bar+penalty }
 	if len(singles) > 0 && beatsOverall(singles[0].score) {
 		best = singles[0]
 		margin = penalty
@@ -159,7 +175,8 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 		pairBefore, bothBefore := s.countPairs(0, from, keep, c)
 		for n := range pair {
 			addsNothing := pair[n].all >= nearly*both.all && pairBefore[n].all >= nearly*bothBefore.all // such as the only bot
-			if addsNothing || pair[n].all < minCases || !s.canBlameTraffic(n, all) {
+			isCurrentRelease := isRelease(s.values[n]) && now[n].all >= nearly*allNow.all
+			if addsNothing || isCurrentRelease || pair[n].all < minCases || !s.canBlameTraffic(n, all) || slices.Contains(s.universal, n) {
 				continue
 			}
 			score := excessScore(minOddsRatio, pair[n], pairBefore[n], allNow, allBefore)
@@ -173,14 +190,30 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 			}
 		}
 	}
+	best.isNarrow = s.attributes(best).isSpecific() && s.leadOverChannels(best, singles, bar) < clearMargin
+	if best.isNarrow && now[best.factors[0]].all < minCases {
+		best = overall
+	}
 	if best.factors == nil {
 		tried = 1
+		best.score = max(overall.score, bar-penalty)
 	}
 	if math.Erfc(math.Sqrt(best.score))/2*float64(tried)*onsetsTried > falsePositiveRate {
 		return candidate{}
 	}
 	s.addEquivalents(&best, from, keep)
 	return best
+}
+
+// leadOverChannels returns by how much the best of the sorted single attributes, or else the cause c, beats the score of
+// all traffic and of every bot and channel.
+func (s *sample) leadOverChannels(c candidate, singles []candidate, overall float64) float64 {
+	for _, single := range singles {
+		if !s.attributes(single).isSpecific() {
+			overall = max(overall, single.score)
+		}
+	}
+	return max(c.score, singles[0].score) - overall
 }
 
 // addEquivalents extends a cause with the attributes that explain the failures equally well, because they have nearly the same

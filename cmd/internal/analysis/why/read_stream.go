@@ -26,6 +26,7 @@ const rareShare, enoughShare = 0.01, 0.04
 type readScope struct {
 	span                  timetext.TimeRange // either end may be zero
 	bot, channel, segment string
+	mayBeEncoded          bool   // see readDecoded
 	maxEvents             uint64 // 0 chooses the budget automatically
 	limits                count.StreamOptions
 }
@@ -56,7 +57,7 @@ func readCases(ctx context.Context, in *input.Events, q *Question, scope readSco
 		From: scope.span.From, To: scope.span.To, IdleTimeout: q.IdleTimeout(), Zone: in.Config.KPIs.Session.Location,
 		Budget: cmp.Or(scope.maxEvents, in.Budget),
 	}
-	read, err := readSample(ctx, in, q, scope, request)
+	read, err := readDecoded(ctx, in, q, scope, request)
 	if err != nil {
 		return read, err
 	}
@@ -67,7 +68,7 @@ func readCases(ctx context.Context, in *input.Events, q *Question, scope readSco
 	}
 	// Only the matching chats are kept, so the larger budget costs time but little memory.
 	request.Budget = uint64(min(float64(read.coverage.extent.Messages), float64(request.Budget)*enoughShare/share))
-	return readSample(ctx, in, q, scope, request)
+	return readDecoded(ctx, in, q, scope, request)
 }
 
 // readSample reads as many events as the request allows.

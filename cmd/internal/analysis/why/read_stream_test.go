@@ -153,10 +153,10 @@ func TestSampleIsExtendedForARareBot(t *testing.T) {
 	in := commandtest.InputWithBudget(t, 300, "--nats.url="+commandtest.ServeEvents(t, events).URL())
 	question, err := Lookup("Fallback rate")
 	require.NoError(t, err)
-	for scope, isPartial := range map[readScope]bool{
+	for scope, isPartial := range map[*readScope]bool{
 		{}: true, {bot: "shop"}: true, {bot: "rare", maxEvents: 300}: true, {bot: "rare"}: false, {channel: "app"}: false, {segment: "acme"}: false,
 	} {
-		read, err := readCases(t.Context(), in, question, scope)
+		read, err := readCases(t.Context(), in, question, *scope)
 		require.NoError(t, err)
 		require.Equal(t, isPartial, read.coverage.partial, "%+v", scope)
 	}

@@ -1,33 +1,110 @@
 package why
 
 import (
+	"cmp"
+	"regexp"
+	"slices"
 	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
 )
 
-// Summarize returns the likely cause of an incident in one channel. The cases must include all channels of the bot.
+const (
+	maxCauseLength, maxNameLength = 120, 60 // in characters
+	minUsers                      = 5       // A value that fewer users have can identify them.
+)
+
+// commonError matches the errors that a summary quotes. Any other error can be free text with personal data.
+var commonError = regexp.MustCompile(`(?i)^([45]\d\d|timeout|rate_limit(ed)?|unavailable|overloaded|blocked)$`)
+
+// Summarize returns the cause that Explain gives for an incident in one channel. The cases must include all channels of the bot.
 func (c *Cases) Summarize(channel string, since, until time.Time) incident.Cause {
-	a := c.Explain(since, until)
-	if a.Causes == nil {
+	a := c.explainTogether("", since, until)
+	if a.lacksPast() {
+		since = time.Time{}
+		a = c.explainTogether("", since, until)
+	}
+	cause := cmp.Or(c.searchChannel(&a, channel, since, until), a.causeIn(channel))
+	if cause == nil && a.Causes != nil && a.Causes[0].Values == nil {
+		cause = &a.Causes[0]
+	}
+	if cause == nil {
 		return incident.Cause{}
 	}
-	first := &a.Causes[0]
+	if !cause.Values.isSpecific() {
+		cause.Values = nil
+	}
+	figures := describeCause(a.Question, cause, false)[1:]
+	return incident.Cause{Name: c.publicName(cause.Values), Evidence: strings.Join(strings.Fields(strings.Join(figures, " ")), " ")}
+}
+
+// publicName lists attributes for a label, without the bot and the channel, and without anything that can identify a chat or a user.
+func (c *Cases) publicName(values Attributes) string {
 	var names []string
-	for _, v := range first.Values {
-		switch v.Dimension {
-		case chats.Channel: // The alert names its channel, and the problem of another channel does not explain it.
-			if v.Name != channel {
-				return incident.Cause{}
-			}
-		case chats.Source: // A source can contain a chat ID.
+	for _, v := range values.withoutImplied() {
+		switch {
+		case v.Dimension <= chats.Channel:
+		case v.Dimension == chats.ReleaseTime:
+			names = append(names, v.Quoted())
+		case v.Dimension == chats.Source: // A source can contain a chat ID.
 			names = append(names, "one event source")
+		case !c.hasManyUsers(v):
+			names = append(names, "one "+v.Dimension.String()+" with few users")
 		default:
+			v.Name = inertName(v.Name)
+			if v.Error != "" && !commonError.MatchString(v.Error) {
+				v.Error = "errors"
+			}
 			names = append(names, v.Quoted())
 		}
 	}
-	evidence := strings.Join(describeCause(a.Question, first, false)[1:], "")
-	return incident.Cause{Name: printable(strings.Join(names, ", ")), Evidence: printable(strings.TrimSpace(evidence))}
+	names = slices.Compact(names)
+	for utf8.RuneCountInString(strings.Join(names, ", ")) > maxCauseLength {
+		names = names[:len(names)-1]
+	}
+	return strings.Join(names, ", ")
+}
+
+// hasManyUsers reports whether at least minUsers users have a value. A chat without a user counts as one user.
+func (c *Cases) hasManyUsers(v chats.DimensionValue) bool {
+	id := uint32(slices.Index(c.Values, v))
+	users := map[origin]bool{}
+	for i := 0; i < len(c.judged) && len(users) < minUsers; i++ {
+		switch in := &c.judged[i]; {
+		case !slices.Contains(in.factors, id):
+		case in.User != 0:
+			users[origin{User: in.User}] = true
+		default:
+			users[origin{ID: in.ID}] = true
+		}
+	}
+	return len(users) == minUsers
+}
+
+// inertName shortens a name, and replaces the characters that can start a mention, a link or formatting with characters that look
+// similar. Escaping would not work, because the same text goes to Slack, Teams and email.
+func inertName(name string) string {
+	const dotLeader, toFullWidth = '\u2024', '\uff01' - '!'
+	text := []rune(printable(name))
+	if len(text) > maxNameLength {
+		text = append(text[:maxNameLength-1], '…')
+	}
+	is := func(i int, classes ...*unicode.RangeTable) bool {
+		return i >= 0 && i < len(text) && unicode.In(text[i], classes...)
+	}
+	for i, r := range text {
+		isInWord := is(i-1, unicode.Letter, unicode.Digit) && is(i+1, unicode.Letter, unicode.Digit)
+		switch {
+		case r == '_' && isInWord, r == ':' && isInWord && is(i+1, unicode.Digit):
+		case r == '.' && is(i+1, unicode.Letter) && is(i+2, unicode.Letter): // as in a domain name
+			text[i] = dotLeader
+		case strings.ContainsRune("\"#&*:<>@[\\]_`{|}~", r):
+			text[i] += toFullWidth
+		}
+	}
+	return string(text)
 }

@@ -17,10 +17,13 @@ const userCorrelation = 0.2
 // sample holds the chats, replies or calls to analyze, sorted by time, and the statistical weight
 // of each.
 type sample struct {
-	cases  []judgedCase
-	weight []float64
-	values []chats.DimensionValue
-	calls  bool // LLM or tool calls are analyzed, so a model or tool can be the cause even if every call uses it
+	cases       []judgedCase
+	weight      []float64
+	values      []chats.DimensionValue
+	calls       bool  // LLM or tool calls are analyzed, so a model or tool can be the cause even if every call uses it
+	universal   []int // see findUniversal
+	hasStart    bool  // the start of the problem is given, so it is known that there is a problem
+	isOneOfMany bool  // see Cases
 	// ownPastOnly is true if a segment may be named only because its own failure rate rose, and not because its traffic grew.
 	ownPastOnly bool
 	// byRelease is true if the cases are sorted by release instead of time, so that naming a release would explain nothing.

@@ -1,0 +1,175 @@
+package why
+
+import (
+	"cmp"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+// plannedFault makes more chats fail from the onset of a troubledBot.
+type plannedFault struct {
+	kind    string // a key of plannedChat, or one of the kinds in troubledBot.applyFault
+	value   string
+	channel string // empty for all channels
+}
+
+// plannedChat holds the attributes of a chat by the names of their dimensions.
+type plannedChat map[string]string
+
+// troubledBot simulates a bot with 1,000 chats a day, whose topics, agents and tools are correlated.
+type troubledBot struct {
+	rng      *rand.Rand
+	kpi      string
+	faults   []plannedFault
+	strength float64 // the share of a channel's chats that a fault tries to spoil
+	onset    time.Time
+	releases []time.Time
+	silent   float64 // the share of the chats in which the user never writes
+
+	chats   int
+	pending []*event.Event
+}
+
+var (
+	botChannels = []string{"web", "app", "kiosk"}
+	botTopics   = []string{"delivery", "returns", "billing", "login", "products", "complaint"}
+	botAgents   = []string{"Logistics", "Logistics", "Accounts", "Accounts", "Sales", "Sales"}
+	botTools    = []string{"orders", "orders", "crm", "crm", "search", "search"}
+	botSegments = []string{"retail", "pro", "trial", "partner", "school", "staff"}
+	usualRates  = map[string]float64{"handover": 0.08, "csat": 0.14, "fallback": 0.05, "abandonment": 0.06, "negative_feedback": 0.15}
+)
+
+func (b *troubledBot) chance(p float64) bool { return b.rng.Float64() < p }
+
+// pick returns an index with the given probabilities, or else the index after the last.
+func (b *troubledBot) pick(shares ...float64) int {
+	x := b.rng.Float64()
+	for i, share := range shares {
+		if x -= share; x < 0 {
+			return i
+		}
+	}
+	return len(shares)
+}
+
+func (b *troubledBot) versionAt(at time.Time) string {
+	n, _ := slices.BinarySearchFunc(b.releases, at.Add(1), time.Time.Compare)
+	return "1." + strconv.Itoa(n)
+}
+
+func (b *troubledBot) planChat(at time.Time) plannedChat {
+	topic := b.pick(0.26, 0.2, 0.2, 0.15, 0.15)
+	usually := func(names []string) string {
+		if b.chance(0.75) {
+			return names[topic]
+		}
+		return names[b.rng.IntN(len(names))]
+	}
+	chat := plannedChat{
+		"channel": botChannels[b.pick(0.6, 0.35)], "topic": botTopics[topic], "agent": usually(botAgents), "version": b.versionAt(at),
+		"model": []string{"small", "large"}[b.pick(0.35)], "segment": botSegments[b.pick(0.3, 0.25, 0.2, 0.1, 0.1)],
+	}
+	if b.chance(0.7) {
+		chat["tool"] = usually(botTools)
+	}
+	if b.chance(0.02) {
+		chat["error"] = "timeout"
+	}
+	return chat
+}
+
+// applyFault changes a chat, and returns the probability that the fault spoils it.
+func (b *troubledBot) applyFault(f plannedFault, chat plannedChat) float64 {
+	concentrated := min(0.95, 3*b.strength)
+	switch {
+	case f.channel != "" && f.channel != chat["channel"]:
+	case f.kind == "none", f.kind == "release":
+		return b.strength
+	case f.kind == "canary" && b.chance(0.3):
+		chat["version"] = f.value
+		return concentrated
+	case f.kind == "surge" && b.chance(1.5*b.strength):
+		chat["topic"] = f.value
+	case f.kind == "errors" && chat["tool"] == f.value && b.chance(0.9):
+		chat["error"] = "timeout"
+		return concentrated
+	case chat[f.kind] == f.value:
+		return concentrated
+	}
+	return 0
+}
+
+func (b *troubledBot) addChat(at time.Time) {
+	chat := b.planChat(at)
+	var harm float64
+	if !at.Before(b.onset) {
+		for _, f := range b.faults {
+			harm = max(harm, b.applyFault(f, chat))
+		}
+	}
+	fails := func(kpi string) bool {
+		rate := usualRates[kpi] * []float64{0.6, 1.2, 1.4, 1, 0.7, 5}[slices.Index(botTopics, chat["topic"])]
+		return b.chance(rate) || kpi == b.kpi && b.chance(harm)
+	}
+	b.chats++
+	id, user := "chat-"+strconv.Itoa(b.chats), "user-"+strconv.Itoa(b.rng.IntN(8000))
+	send := func(seconds float64, e event.Event) {
+		at = at.Add(time.Duration(seconds * (0.5 + b.rng.Float64()) * float64(time.Second)))
+		e.Time, e.HasTime = at.UnixNano(), true
+		e.Source, e.ID = "backend", strconv.FormatInt(e.Time, 36)
+		e.Bot, e.Channel, e.Chat, e.User = "shop", chat["channel"], id, user
+		e.Version, e.Segment = chat["version"], chat["segment"]
+		b.pending = append(b.pending, &e)
+	}
+	send(1, event.Event{Kind: event.ChatStarted})
+	if b.chance(b.silent) {
+		return
+	}
+	agent := event.Agent{ID: chat["agent"], Kind: event.KindAgent}
+	for turn := range 1 + b.rng.IntN(2) {
+		send(40, event.Event{Kind: event.MessageUser, Input: event.InputText, Topic: chat["topic"]})
+		send(1, event.Event{Kind: event.LLMCalled, Operation: event.OperationChat, Provider: "acme", Model: chat["model"], Agent: agent})
+		if chat["tool"] != "" {
+			send(1, event.Event{Kind: event.ToolCalled, Tool: chat["tool"], Error: chat["error"]})
+		}
+		if turn == 0 && fails("abandonment") {
+			return
+		}
+		message := id + "-" + strconv.Itoa(turn)
+		send(1, event.Event{Kind: event.MessageBot, Message: message, Agent: agent, Reviewable: true, Fallback: fails("fallback")})
+		if b.chance(0.2) {
+			rating := map[bool]event.Rating{false: event.Positive, true: event.Negative}[fails("negative_feedback")]
+			send(5, event.Event{Kind: event.FeedbackGiven, Message: message, Rating: rating})
+		}
+	}
+	if fails("handover") {
+		send(30, event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover})
+		send(60, event.Event{Kind: event.HandoverAccepted})
+	}
+	send(60, event.Event{Kind: event.ChatEnded})
+	if b.chance(0.25) {
+		score := 4 + b.pick(0.35)
+		if fails("csat") {
+			score = 1 + b.pick(0.4, 0.35)
+		}
+		send(30, event.Event{Kind: event.CSATSubmitted, Score: uint8(score), Scale: 5})
+	}
+}
+
+// minute returns the events of the minute before the given time.
+func (b *troubledBot) minute(end time.Time) []*event.Event {
+	perMinute := 1000.0 / 1440 * (1 - 0.75*math.Cos(float64(end.Hour()-2)*math.Pi/12))
+	for x := b.rng.ExpFloat64() / perMinute; x < 1; x += b.rng.ExpFloat64() / perMinute {
+		b.addChat(end.Add(time.Duration((x - 1) * float64(time.Minute))))
+	}
+	slices.SortFunc(b.pending, func(a, b *event.Event) int { return cmp.Compare(a.Time, b.Time) })
+	n, _ := slices.BinarySearchFunc(b.pending, end.UnixNano(), func(e *event.Event, at int64) int { return cmp.Compare(e.Time, at) })
+	due := b.pending[:n]
+	b.pending = b.pending[n:]
+	return due
+}

@@ -1,0 +1,130 @@
+package why
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+	"github.com/bot-exporter/bot-exporter/exporter/incident"
+)
+
+func TestSummaryNamesOnlyWhatIsSafeAndLikely(t *testing.T) {
+	const healthy = "0-10 300 ask reply\n"
+	const released = "0-8 200 version=1 ask reply\n8-10 25 version=2 ask reply\n8-10 25 version=2 ask fallback"
+	long := strings.Repeat("ü", 70)
+	for name, c := range map[string]struct{ flags, traffic, want string }{
+		"common error":  {"", healthy + "8-10 20 ask tool:orders:timeout fallback", `tool "orders": timeout`},
+		"free text":     {"", healthy + "8-10 20 ask tool:orders:no_account_for_anna fallback", `tool "orders": errors`},
+		"source":        {"", healthy + "8-10 20 source=/chats/17 ask fallback", "one event source"},
+		"two users":     {"", healthy + "8-10 50 user=anna topic=anna ask fallback\n8-10 50 user=ben topic=anna ask fallback", "one topic with few users"},
+		"long names":    {"", healthy + "8-10 20 topic=" + long + " ask tool:" + long + " fallback", `tool "` + strings.Repeat("ü", 59) + `…"`},
+		"six failures":  {"", healthy + "8-10 6 topic=a ask fallback", `topic "a"`},
+		"older canary":  {"", healthy + "7.8-10 66 version=2 ask fallback", `version "2"`},
+		"full release":  {"", released, `version "2"`},
+		"new model":     {"", strings.NewReplacer("version=1 ask", "ask llm:a", "version=2 ask", "ask llm:b").Replace(released), `model "b"`},
+		"sampled":       {" --read=0-3,6-10", released, `version "2"`},
+		"unread hours":  {" --read=0-3,8-10", released, ""},
+		"older release": {"", "0-7 200 version=1 ask reply\n7-10 90 version=2 ask reply\n8-10 40 version=2 ask fallback", ""},
+		"release event": {"", healthy + "8-8.1 3 custom:release\n8-10 40 ask fallback", `release "` + hour("8").Format(timeLayout) + `"`},
+		"another bot":   {"", healthy + "8-9 1 bot=bank custom:release\n8-10 40 ask fallback", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cases, _ := explainExample(t, "Fallback rate --from=8"+c.flags+"\n"+c.traffic)
+			got := cases.Summarize("web", hour("8"), hour("10"))
+			assert.Equal(t, c.want, got.Name)
+			assert.NotEmpty(t, got.Evidence)
+		})
+	}
+}
+
+func TestWhatEveryChatHasIsNoCause(t *testing.T) {
+	const traffic = "Chat handover rate --from=8\n0-8 400 ask llm:m reply\n8-10 90 ask llm:m reply handover\n"
+	for name, others := range map[string]string{
+		"chats have just started":        "9.9-10 10 start",
+		"many users never write":         "0-10 300 start",
+		"some handovers precede the LLM": "0-10 50 ask handover",
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, a := explainExample(t, traffic+others)
+			require.Len(t, a.Causes, 1)
+			assert.Empty(t, a.Causes[0].Values)
+		})
+	}
+}
+
+func TestEachChannelGetsItsOwnCause(t *testing.T) {
+	cases, a := explainExample(t, `CSAT score --from=8
+0-8 200 topic=a ask csat:5
+0-10 300 topic=b ask csat:5
+8-10 50 topic=a ask csat:2
+0-10 50 channel=app topic=a ask csat:5
+0-8 40 channel=app topic=b ask csat:5
+8-10 10 channel=app topic=b ask csat:4
+0-10 30 channel=kiosk topic=a ask csat:5
+0-10 5 channel=kiosk topic=a ask csat:2`)
+	const inApp = "100% of 10 matching CSAT ratings were 4 or lower on the 5-point scale, compared with 0% before."
+	for range 2 {
+		assert.Equal(t, `topic "a"`, cases.Summarize("web", hour("8"), hour("10")).Name)
+		assert.Equal(t, incident.Cause{Name: `topic "b"`, Evidence: inApp}, cases.Summarize("app", hour("8"), hour("10")))
+		assert.Zero(t, cases.Summarize("kiosk", hour("8"), hour("10")))
+	}
+	r := result{Answer: a, question: a.Question, zone: time.UTC}
+	var text, document strings.Builder
+	require.NoError(t, r.writeText(&text))
+	assert.Contains(t, text.String(), `Likely cause: topic "a"`)
+	assert.Contains(t, text.String(), `Likely cause: topic "b", channel "app"`+"\n  "+inApp)
+	require.NoError(t, r.writeJSON(&document))
+	assert.Contains(t, document.String(), `"topic b"`)
+	assert.Contains(t, document.String(), `"description": "CSAT ratings were 4 or lower on the 5-point scale"`)
+}
+
+func TestAToolIsListedOnce(t *testing.T) {
+	list := Attributes{{Dimension: chats.Tool, Name: "a", Error: "timeout"}, {Dimension: chats.Tool, Name: "a"}, {Dimension: chats.Topic, Name: "a"}}
+	assert.Equal(t, `tool "a": timeout, topic "a"`, list.String())
+}
+
+func TestNamesAreInertInMarkdown(t *testing.T) {
+	for _, name := range []string{"order_status", "gpt-4.1", "crm/lookup", "Müller", "llama3:8b", "Returns (EU)", "返品"} {
+		assert.Equal(t, name, inertName(name))
+	}
+	for name, want := range map[string]string{
+		"<!channel> @here":           "＜!channel＞ ＠here",
+		"[a](https://b.example)":     "［a］(https：//b․example)",
+		"*a* _b_ ~c~ `d` :e: &lt;\"": "＊a＊ ＿b＿ ～c～ ｀d｀ ：e： ＆lt;＂",
+		"a\n\xff\u202e":              "a\ufffd\ufffd\ufffd",
+	} {
+		assert.Equal(t, want, inertName(name))
+	}
+}
+
+func TestEncodedNamesMatchUnlessTheLiteralNameExists(t *testing.T) {
+	script := &commandtest.Script{}
+	for i := range 200 {
+		at := commandtest.ScriptStart.Add(time.Duration(i) * time.Minute)
+		id := fmt.Sprint("a", i)
+		if i == 150 {
+			script.Event(at, id, id, "custom", `,"event":"release"`)
+		}
+		script.Event(at, id, id, "message.user", `,"segment":"Müller"`)
+		script.Event(at, id, id, "message.bot", fmt.Sprintf(`,"fallback":%t`, i >= 150))
+	}
+	run := func(args ...string) string {
+		file := filepath.Join(t.TempDir(), "events.jsonl")
+		events := strings.NewReplacer(`"shop"`, `"Support Bot"`, `"web"`, `"web/eu"`).Replace(script.String())
+		require.NoError(t, os.WriteFile(file, []byte(events), 0o600))
+		out, err := runWhy(t, append(args, "Fallback rate", "--events="+file, "--bot=Support+Bot", "--channel=web%2Feu")...)
+		require.NoError(t, err)
+		return out
+	}
+	assert.Regexp(t, `--bot='Support Bot' --segment='?Müller'? --channel=web/eu `, run("--segment=M%C3%BCller"))
+	script.Add(commandtest.ScriptStart, "Support+Bot", "message.user", "fallback")
+	assert.Contains(t, run(), "Overall, 100% of 1 bot message")
+}
