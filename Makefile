@@ -284,7 +284,7 @@ drill-alerts: export ALERT_DRILL  := 1
 drill-alerts: export PROMETHEUS   := $(TOOLS)/prometheus
 drill-alerts: export ALERTMANAGER := $(TOOLS)/alertmanager
 drill-alerts: $(TOOLS)/prometheus $(TOOLS)/alertmanager ## Simulate incidents and check that the right alerts fire and then resolve
-	$(GO) test -count=1 -v -run '^TestAlertDrill$$' ./deploy/test/deploytest
+	$(GO) test -count=1 -timeout 30m -v -run '^TestAlertDrill' ./deploy/test/deploytest
 
 .PHONY: check-alerts
 check-alerts: $(TOOLS)/prometheus $(TOOLS)/promtool ## Check that outages fire alerts and healthy bots do not, and print the alerts' delays and false alarms
@@ -366,6 +366,7 @@ bench: $(TOOLS)/nats-server $(TOOLS)/bento $(TOOLS)/prometheus ## Measure speed,
 	$(GO) test -run '^$$' -bench BaselineSnapshot ./collectors
 	$(GO) test -run '^$$' -bench 'LargeChatLog|LastHour' -benchtime 1x -timeout 30m ./cmd/bot-exporter
 	$(GO) test -run '^$$' -bench WhyOnLargeStream -benchtime 1x -timeout 30m ./cmd/bot-exporter
+	$(GO) test -run '^$$' -bench . -benchtime 1x -timeout 30m ./cmd/internal/causes
 	$(GO) test -run '^$$' -bench 'Scrape$$/^100000$$' ./exporter/web
 	PROMETHEUS=$(TOOLS)/prometheus $(GO) test -run '^$$' -bench DashboardWeek -benchtime 1x -timeout 30m ./cmd/bot-dashboards
 	$(GO) test -run '^$$' -bench Encoders ./exporter/expose

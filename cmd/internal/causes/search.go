@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"runtime/metrics"
 	"time"
 
@@ -77,7 +78,7 @@ func (f *Finder) read(ctx context.Context, i incident.Incident) (*why.Cases, err
 	defer cancel(nil)
 	maxHeap := liveHeap() + f.limits.heap
 	afterBatch := throttle.Progress(f.cfg.Engine, cancel, func(_, _ uint64) {
-		if liveHeap() > maxHeap {
+		if heapExceeds(maxHeap) {
 			cancel(errHeapLimit)
 		}
 		if !f.engineIsLive() {
@@ -88,6 +89,16 @@ func (f *Finder) read(ctx context.Context, i incident.Incident) (*why.Cases, err
 	in.Budget = f.limits.sample
 	cases, err := why.ReadBot(ctx, in, question, i.Bot, i.Since, count.StreamOptions{Progress: afterBatch, MaxMessages: f.limits.messages})
 	return cases, cmp.Or(context.Cause(ctx), err)
+}
+
+// heapExceeds reports whether the live heap is above a limit. The caches of an embedded NATS server do not count. They are held
+// by weak pointers and then by pools, so it takes several collections to free them.
+func heapExceeds(limit uint64) bool {
+	const collections = 3
+	for i := 0; i < collections && liveHeap() > limit; i++ {
+		runtime.GC()
+	}
+	return liveHeap() > limit
 }
 
 // liveHeap returns the size of the heap after the last garbage collection.

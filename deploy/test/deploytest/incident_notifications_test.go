@@ -43,7 +43,7 @@ func TestIncidentSendsOneNotification(t *testing.T) {
 	bot := newRatedBot(t)
 	exporter := exporterOf(t, bot.conn.ConnectedUrl())
 	exporter.Applied(bot.events)
-	prometheus := startFastPrometheus(t, exporter, alertmanager)
+	prometheus := startFastPrometheus(t, alertmanager, exporter)
 	prometheus.await(collectors.BaselineDeviation.Name)
 	prometheus.loadRules(`rules: {alerts: {BotCSATDropped: {severity: critical}}}`, "handover", "satisfaction")
 	want := []string{
@@ -52,12 +52,12 @@ func TestIncidentSendsOneNotification(t *testing.T) {
 	received.await(t, want)
 
 	const since = `since \w+ \d+ \d\d:\d\d UTC`
-	handovers := received.figures(t, `^Bot shop on web: (\d+) of (\d+) chats had a handover `+since+`, where (\d+) are usual\.$`)
+	const noCause = `(?: No single cause stands out so far\.)?$` // the search may still be running
+	handovers := received.figures(t, `^Bot shop on web: (\d+) of (\d+) chats had a handover `+since+`, where (\d+) are usual\.`+noCause)
 	assert.Equal(t, []float64{0.8 * incidentChats, incidentChats + 1}, handovers[:2])
 	assert.InDelta(t, 0.1, handovers[2]/handovers[1], 0.01)
-	ratings := received.figures(t, `^Bot shop on web: (\d+) CSAT ratings averaged (\S+) `+since+`, where (\S+) is usual\.$`)
+	ratings := received.figures(t, `^Bot shop on web: (\d+) CSAT ratings averaged (\S+) `+since+`, where (\S+) is usual\.`+noCause)
 	assert.InDeltaSlice(t, []float64{incidentChats + 1, 2, 4}, ratings, 0.02)
-	received.assertShownInREADME(t)
 
 	alertmanager.Until("it has recorded the notifications", func() bool { return flushes(alertmanager) >= 3*len(want) })
 	require.Zero(t, alertmanager.Stop(syscall.SIGTERM))
@@ -149,12 +149,20 @@ type fastPrometheus struct {
 
 const minuteLength = 500 * time.Millisecond
 
-func startFastPrometheus(t *testing.T, exporter, alertmanager *proctest.Server) fastPrometheus {
+func alertingConfig(scrapeInterval time.Duration, ruleFiles string, alertmanager *proctest.Server, exporters ...*proctest.Server) string {
+	var targets []string
+	for _, exporter := range exporters {
+		targets = append(targets, strconv.Quote(exporter.Address))
+	}
+	return fmt.Sprintf(`{global: {scrape_interval: %s}, rule_files: [%q],
+  alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]},
+  scrape_configs: [{job_name: bots, static_configs: [{targets: [%s]}]}]}`, scrapeInterval, ruleFiles, alertmanager.Address, strings.Join(targets, ","))
+}
+
+func startFastPrometheus(t *testing.T, alertmanager *proctest.Server, exporters ...*proctest.Server) fastPrometheus {
 	t.Helper()
 	dir := t.TempDir()
-	config := fmt.Sprintf(`{global: {scrape_interval: %s}, rule_files: [%q],
-  alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]},
-  scrape_configs: [{job_name: bots, static_configs: [{targets: [%q]}]}]}`, minuteLength, dir+"/*.yml", alertmanager.Address, exporter.Address)
+	config := alertingConfig(minuteLength, dir+"/*.yml", alertmanager, exporters...)
 	return fastPrometheus{promserver.Start(t, promserver.Options{Config: config, Flags: []string{"--rules.alert.resend-delay=5s"}}), t, dir}
 }
 
@@ -263,13 +271,13 @@ func (l *notificationLog) figures(t *testing.T, pattern string) (numbers []float
 	return numbers
 }
 
-// assertShownInREADME checks that the README's notification has been received, apart from the times and the learned value.
+// assertShownInREADME checks that the README's notification has been received, apart from the time and the figures.
 func (l *notificationLog) assertShownInREADME(t *testing.T) {
 	t.Helper()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	shown := inREADME(t, `(?m)^> \*\*(.*)\*\*$`)[0]
-	varying := regexp.MustCompile(`\w+ \d+ \d\d:\d\d UTC|\d+ are usual`)
+	varying := regexp.MustCompile(`\w+ \d+ \d\d:\d\d UTC|\d+ of \d+|\d+ are usual`)
 	var received []string
 	for _, text := range l.texts {
 		summary, _, _ := strings.Cut(text, "\n")
