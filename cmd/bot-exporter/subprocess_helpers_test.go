@@ -83,7 +83,8 @@ func (d *serverProcess) kpis() string {
 	for line := range strings.Lines(text) {
 		name := strings.TrimPrefix(strings.TrimPrefix(line, "# HELP "), "# TYPE ")
 		followsClock := strings.Contains(name, "_oldest_") || strings.HasPrefix(name, "bot_silence_")
-		if strings.HasPrefix(name, "bot_") && !strings.HasPrefix(name, "bot_exporter_") && !followsClock {
+		isOutsideState := strings.HasPrefix(name, "bot_exporter_") || strings.HasPrefix(name, "bot_incident_cause_info")
+		if strings.HasPrefix(name, "bot_") && !isOutsideState && !followsClock {
 			b.WriteString(line)
 		}
 	}

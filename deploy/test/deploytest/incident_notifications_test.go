@@ -38,7 +38,7 @@ import (
 func TestIncidentSendsOneNotification(t *testing.T) {
 	testutil.Slow(t)
 	received := &notificationLog{}
-	startAlertmanager := alertmanagerWithWebhook(t, received)
+	startAlertmanager := alertmanagerWithWebhook(t, received, "1s")
 	alertmanager := startAlertmanager()
 	bot := newRatedBot(t)
 	exporter := exporterOf(t, bot.conn.ConnectedUrl())
@@ -195,13 +195,13 @@ func flushes(alertmanager *proctest.Server) int {
 
 // alertmanagerWithWebhook returns a function that starts Alertmanager with the shipped configuration, shorter
 // timers, and the same webhook for all receivers. Each start uses the same address and storage.
-func alertmanagerWithWebhook(t *testing.T, webhook http.Handler) func() *proctest.Server {
+func alertmanagerWithWebhook(t *testing.T, webhook http.Handler, groupWait string) func() *proctest.Server {
 	t.Helper()
 	program, dir := proctest.Tool(t, "ALERTMANAGER"), t.TempDir()
 	hook := httptest.NewServer(webhook)
 	t.Cleanup(hook.Close)
 	config := read(t, filepath.Join(deploy, "alertmanager/alertmanager.yml"))
-	config = regexp.MustCompile(`group_wait: \w+`).ReplaceAllString(config, "group_wait: 1s")
+	config = regexp.MustCompile(`group_wait: \w+`).ReplaceAllString(config, "group_wait: "+groupWait)
 	config = regexp.MustCompile(`group_interval: \w+`).ReplaceAllString(config, "group_interval: 500ms")
 	config = regexp.MustCompile(`(?m)^  - name: \w+$`).ReplaceAllString(config, "$0\n    webhook_configs: [{url: '"+hook.URL+"'}]")
 	require.NoError(t, os.WriteFile(dir+"/alertmanager.yml", []byte(config), 0o600))

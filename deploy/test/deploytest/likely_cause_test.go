@@ -47,7 +47,7 @@ func TestNotificationNamesTheCauseWithReplicasAndAMapping(t *testing.T) {
 	startFirst := replicaWithMapping(t, url)
 	first, second := startFirst(), replicaWithMapping(t, url)()
 	received := &notificationLog{}
-	alertmanager := alertmanagerWithWebhook(t, received)()
+	alertmanager := alertmanagerWithWebhook(t, received, "1s")()
 	prometheus := startFastPrometheus(t, alertmanager, first, second)
 	answers := fmt.Sprintf("count(%s{cause=%q})", self.IncidentCause.Name, badmodel.Cause)
 	prometheus.await(answers + " == 4")
@@ -67,7 +67,8 @@ func TestNotificationNamesTheCauseWithReplicasAndAMapping(t *testing.T) {
 	received.await(t, want)
 }
 
-// The incident opens while the servers run, and the rules have their real intervals. Alertmanager hardly waits.
+// The incident opens while the servers run, and the rules have their real intervals. Alertmanager waits a little less than
+// the supplied route.
 func TestAlertDrillNamesTheCauseInTheFirstNotification(t *testing.T) {
 	if os.Getenv("ALERT_DRILL") == "" {
 		t.Skip("takes minutes: run by make drill-alerts")
@@ -76,10 +77,10 @@ func TestAlertDrillNamesTheCauseInTheFirstNotification(t *testing.T) {
 	url := brokerWithPast(t, slices.Collect(bots.Week(0)))
 	exporter := replicaWithMapping(t, url)()
 	received := &notificationLog{}
-	alertmanager := alertmanagerWithWebhook(t, received)()
+	alertmanager := alertmanagerWithWebhook(t, received, "150s")()
 	rules, err := filepath.Abs(filepath.Join(deploy, "prometheus/rules/bot-handover.yml"))
 	require.NoError(t, err)
-	promserver.Start(t, promserver.Options{Config: alertingConfig(15*time.Second, rules, alertmanager, exporter)})
+	promserver.Start(t, promserver.Options{Config: alertingConfig(time.Minute, rules, alertmanager, exporter)})
 
 	conn, err := nats.Connect(url)
 	require.NoError(t, err)
@@ -91,6 +92,7 @@ func TestAlertDrillNamesTheCauseInTheFirstNotification(t *testing.T) {
 		}
 	}
 	exporter.Until("an incident is open", func() bool { return exporter.Value(collectors.IncidentStart.Name, `kpi="handover"`) > 0 })
+	alertmanager.Until("it has the alert", func() bool { return alertmanager.Value("alertmanager_alerts_received_total") > 0 })
 	alertmanager.Until("it has notified", func() bool { return len(received.all()) > 0 })
 	received.assertAllContain(t, likelyCause)
 }
