@@ -160,14 +160,22 @@ demo: go ## Run the exporter with two simulated bots, and print the address of t
 	  case $$line in *' '*) echo "$$line";; *) n=$$((n + 1)); [ $$((n % 50)) != 0 ] || echo "   $$n packages are compiled";; esac; done; }
 	@exec bin/bot-exporter demo
 
-# Prometheus stores its data in bin. This build has no web UI, because the published Go module lacks the assets.
+# Prometheus stores its data in bin. The target builds it unless the PATH has version 2.42 or later, which the rules need.
+# That build has no web UI, because the published Go module lacks the assets, so the target prints an address of the API.
+installed_prometheus = $(shell prometheus --version 2>&1 | grep -Eq '^prometheus, version (2\.(4[2-9]|5[0-9])|[3-9])\.' && echo prometheus)
+SCRAPE_TARGET      = 127.0.0.1:9850
+PROMETHEUS_ADDRESS = 127.0.0.1:9090
 ALERT_FILES = $(filter-out %/bot-recorded.yml,$(wildcard deploy/prometheus/rules/*.yml))
 .PHONY: prometheus
-prometheus: $(TOOLS)/prometheus ## Run a Prometheus that has the alerts and scrapes the exporter at 127.0.0.1:9850
+prometheus: ## Run a Prometheus that has the alerts and scrapes the exporter at SCRAPE_TARGET (127.0.0.1:9850)
+	@$(if $(installed_prometheus),,$(MAKE) --no-print-directory $(TOOLS)/prometheus)
 	@mkdir -p bin/prometheus
 	@printf '%s\n' 'global: {scrape_interval: 15s}' 'rule_files:' $(ALERT_FILES:%='  - $(CURDIR)/%') 'scrape_configs:' \
-	  '  - {job_name: bot-exporter, honor_labels: true, static_configs: [{targets: ["127.0.0.1:9850"]}]}' > bin/prometheus/prometheus.yml
-	@exec $(TOOLS)/prometheus --config.file=bin/prometheus/prometheus.yml --storage.tsdb.path=bin/prometheus/data --web.listen-address=127.0.0.1:9090
+	  '  - {job_name: bot-exporter, honor_labels: true, static_configs: [{targets: ["$(SCRAPE_TARGET)"]}]}' > bin/prometheus/prometheus.yml
+	@echo 'Alerts appear within two minutes at http://$(PROMETHEUS_ADDRESS)/api/v1/alerts'
+	@echo 'If that port is in use, add PROMETHEUS_ADDRESS=HOST:PORT to the command. Press Ctrl-C to stop.'
+	@exec $(or $(installed_prometheus),$(TOOLS)/prometheus) --config.file=bin/prometheus/prometheus.yml \
+	  --storage.tsdb.path=bin/prometheus/data --web.listen-address=$(PROMETHEUS_ADDRESS) --log.level=warn
 
 .PHONY: lint
 lint: $(TOOLS)/golangci-lint $(TOOLS)/promtool ## Check formatting, code, rules and metric names

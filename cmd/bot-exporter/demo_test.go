@@ -71,6 +71,10 @@ func TestDemoPrintsCommandsThatFindTheBadRelease(t *testing.T) {
 		"--config.file="+testutil.TempFile(t, "my settings.yml", "events: {type_prefix: com.acme.}"))
 	d := &proctest.Server{Process: p, Address: p.Find(regexp.MustCompile(`Open the report: http://(\S+)/report\n`))}
 	require.True(t, strings.HasPrefix(p.Out.String(), "Open the report"), "the report's address must come first")
+	const cause = `<strong>Likely cause: [^<]*(?i:account)`
+	_, page := d.Get("/")
+	require.Regexp(t, cause, page, "the cause must be known as soon as the demo is ready")
+	require.Equal(t, d.Address, p.Find(regexp.MustCompile(`make prometheus SCRAPE_TARGET=(\S+)\n`)))
 	paste := func(command string, wantCode int) string {
 		shell := exec.Command("sh", "-c", p.Find(regexp.MustCompile(`(?m)^  (.* `+command+` .*)\n`)))
 		shell.Dir, shell.Env = t.TempDir(), append(os.Environ(), asProgram+"=1")
@@ -83,12 +87,12 @@ func TestDemoPrintsCommandsThatFindTheBadRelease(t *testing.T) {
 	require.Regexp(t, `Containment rate .* worse\n`, paste("verdict", 3))
 	require.Regexp(t, `Likely cause: [^\n]*(?i:account)`, paste("why BotToolErrorsHigh", 0))
 
-	_, page := d.Get("/")
 	require.Contains(t, page, "Tool error rate of accounts is up")
 	link := regexp.MustCompile(`<h3><a href="(report\?bot=bank&amp;from=[^"]+)">`).FindStringSubmatch(page)
 	require.NotNil(t, link, "each affected bot must link to its report")
 	_, report := d.Get("/" + html.UnescapeString(link[1]))
 	require.Contains(t, report, ">tool accounts<", "the linked report must show the problem")
+	require.Regexp(t, cause, report)
 	require.Contains(t, page, ">shop<")
 	incidents := regexp.MustCompile(`(?s)<section id="incidents">.*?</section>`)
 	require.NotContains(t, incidents.ReplaceAllString(page, ""), `class="bad"`)

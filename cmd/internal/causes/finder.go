@@ -35,6 +35,7 @@ type Finder struct {
 	limits   limits
 	queue    queue
 	searches *prometheus.CounterVec
+	turn     sync.Mutex // held while searching
 }
 
 // New returns a Finder, which does nothing until Run is called.
@@ -71,6 +72,12 @@ func (f *Finder) Run(ctx context.Context) {
 	}
 }
 
+// SearchNow does not wait for the next poll, and returns when no more searches are due.
+func (f *Finder) SearchNow(ctx context.Context) {
+	f.readIncidents()
+	f.searchAllDue(ctx)
+}
+
 func (f *Finder) readIncidents() {
 	var open []incident.Incident
 	f.cfg.Engine.Read(func(set *collectors.Set) { open = incident.Open(set, time.Now()) })
@@ -81,6 +88,8 @@ func (f *Finder) readIncidents() {
 func (f *Finder) engineIsLive() bool { return f.cfg.Engine.Status().Phase == engine.PhaseLive }
 
 func (f *Finder) searchAllDue(ctx context.Context) {
+	f.turn.Lock()
+	defer f.turn.Unlock()
 	for f.engineIsLive() {
 		start := time.Now()
 		batch := f.queue.next(start)

@@ -18,6 +18,7 @@ func (d *daemon) startCauseSearch(ctx context.Context, background *tasks, eng *e
 	events.NATS.Name = "bot-exporter causes"
 	finder := causes.New(causes.Config{Engine: eng, Events: events, Log: d.log.Logger})
 	eng.Registry().MustRegister(finder)
+	d.finder = finder
 	d.webOptions.Cause = finder.Cause
 	background.Go(func() { finder.Run(ctx) })
 }

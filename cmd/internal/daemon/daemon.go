@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/common/version"
 	toolkit "github.com/prometheus/exporter-toolkit/web"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/causes"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
@@ -38,6 +39,7 @@ type daemon struct {
 	broker        *embedded.Server             // the embedded server, once it runs
 	onBroker      func(*embedded.Server) error // called when the embedded server is up, before the stream is read; may be nil
 	onReady       func()                       // called once the engine has caught up; may be nil
+	finder        *causes.Finder               // nil if the search for causes is off
 	nats          jetstream.Config
 	source        jetstream.Options
 	tick          time.Duration // interval between heartbeat messages (--nats.tick); 0 disables them
@@ -202,7 +204,7 @@ func (d *daemon) runEngine(ctx context.Context, eng *engine.Engine, source strea
 	return eng.Run(engineCtx, source)
 }
 
-// announceReady calls d.onReady as soon as the engine serves the KPIs.
+// announceReady calls d.onReady as soon as the pages show the KPIs and the causes of the open incidents.
 func (d *daemon) announceReady(ctx context.Context, eng *engine.Engine) {
 	if d.onReady == nil {
 		return
@@ -214,7 +216,12 @@ func (d *daemon) announceReady(ctx context.Context, eng *engine.Engine) {
 		case <-time.After(pollInterval):
 		}
 	}
-	d.onReady()
+	if d.finder != nil {
+		d.finder.SearchNow(ctx)
+	}
+	if ctx.Err() == nil {
+		d.onReady()
+	}
 }
 
 // reloadConfig rereads the configuration, and lists the changed settings that need a restart.

@@ -18,14 +18,19 @@ provider of the bot bank had an outage. To investigate the release, run in anoth
   %[2]s why 'Containment rate' %[3]s
   %[2]s verdict %[3]s
 
+The second command exits with code 3, which means that the release made the KPIs worse.
+
 The report's Segments table shows that the shop's "` + demoProblemSegment + `" users often need a human agent.
 
-An incident is open now: http://%[1]s/#incidents
+An incident is open now. See its likely cause: http://%[1]s/#incidents
 
-Since a release of the bot bank at %[6]s, its tool %[7]q has been failing. To see the alert BotToolErrorsHigh
-fire, run "make prometheus" in the project's clone. To find the cause, run:
+Since a release of the bot bank at %[6]s, its tool %[7]q has been failing. For example chats, run:
 
   %[2]s why BotToolErrorsHigh %[8]s
+
+To see the alerts fire, run this command in the project's clone, and open the address that it prints:
+
+  make prometheus SCRAPE_TARGET=%[1]s
 
 The demo now continues with live traffic.
 

@@ -80,21 +80,24 @@ func (s demoStory) simulator(seed uint64, chatsPerHour float64) *simulate.Simula
 	})
 }
 
-// history returns the events up to s.now. During the open incident, the traffic is as high as in a busy hour, so that the incident
+// history returns the events up to s.now. The traffic is high during the open incident, so that the rise in handovers and fallbacks
 // is detected at night too.
 func (s demoStory) history(sim *simulate.Simulator, chatsPerHour float64) iter.Seq2[time.Time, *event.Event] {
-	const busyHour = 2.5 // compared with the average
+	const rush = 10 // compared with the average
 	return func(yield func(time.Time, *event.Event) bool) {
-		for _, end := range []time.Time{s.incident.At, s.now} {
+		for _, end := range []time.Time{s.rushStart(), s.now} {
 			for at, e := range sim.Until(end) {
 				if !yield(at, e) {
 					return
 				}
 			}
-			sim.SetSteadyRate(busyHour * min(chatsPerHour, demoChatsPerHour))
+			sim.SetSteadyRate(rush * min(chatsPerHour, demoChatsPerHour))
 		}
 	}
 }
+
+// rushStart returns the time at which the traffic rises. It precedes the incident, which could not be dated within a quiet night.
+func (s demoStory) rushStart() time.Time { return s.incident.At.Add(-time.Hour) }
 
 // incidentFlags returns the flags that point why at the open incident.
 func (s demoStory) incidentFlags() []string {
@@ -107,6 +110,9 @@ func (s demoStory) adjust(at time.Time, bot, _ string, b *simulate.Behavior) {
 	if at.Before(s.growthEnd) {
 		weeksLeft := s.growthEnd.Sub(at).Hours() / (7 * 24)
 		b.Load = math.Pow(demoWeeklyGrowth, -weeksLeft)
+	}
+	if bot != s.incident.Bot && at.After(s.rushStart()) && at.Before(s.now) {
+		b.Load = 0.1 // A rush of good chats would dilute the verdict on last week's release.
 	}
 	b.ModelErrorShare = 0.005
 	if bot == "bank" && !at.Before(s.outageStart) && at.Before(s.outageEnd) {

@@ -18,7 +18,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/incident"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
@@ -82,15 +83,24 @@ func TestReportWhyAndVerdictFindTheDemoStory(t *testing.T) {
 			cfg := collectors.Defaults()
 			cfg.Session.Location = zone
 			set := collectors.New(cfg)
+			searches, addToSearches := searchesOfBot(t, "bank", cfg)
 			for at, e := range story.history(story.simulator(uint64(seed+1), demoChatsPerHour), demoChatsPerHour) {
 				events = append(simulate.AppendLine(events, at, e, ""), '\n')
 				set.Apply(at.UnixNano(), e, nil)
+				if at.After(story.growthEnd) {
+					addToSearches(at, e)
+				}
 			}
-			open := openIncidents(set, now)
-			assert.Contains(t, strings.Join(open, "\n"), " tool_errors accounts ")
-			for _, labels := range open {
-				assert.Regexp(t, "^bank ", labels, "the incidents of last week must have ended")
+			var tools, causes []string
+			for _, i := range incident.Open(set, now) {
+				assert.Equal(t, "bank", i.Bot, "the incidents of last week must have ended")
+				tools = append(tools, i.Tool)
+				if cases := searches[i.KPI]; cases != nil {
+					causes = append(causes, cases.Summarize(i.Channel, i.Since, now).Name)
+				}
 			}
+			assert.Contains(t, tools, "accounts")
+			assert.Contains(t, strings.Join(causes, "\n"), `tool "accounts"`)
 			file := filepath.Join(t.TempDir(), "events.ndjson")
 			require.NoError(t, os.WriteFile(file, events, 0o600))
 			run := func(add func(*kingpin.Application) (string, cli.Command), wantCode int, args ...string) string {
@@ -111,6 +121,12 @@ func TestReportWhyAndVerdictFindTheDemoStory(t *testing.T) {
 			require.Regexp(t, `lower than in the other segments for\s+`+demoProblemSegment+`\s+\([^)]*\)\.`, lastWeek)
 			_, worse, _ := strings.Cut(lastWeek, "SIGNIFICANTLY WORSE")
 			worse, _, _ = strings.Cut(worse, "\n\n")
+			if story.incident.At.Format(time.DateOnly) == day(6) { // The open incident takes some of the room in last week's list.
+				_, ofShop, _ := strings.Cut(run(reportcmd.Command, 0, "--from="+day(0), "--to="+day(6), "--bot=shop"), "SIGNIFICANTLY WORSE")
+				ofShop, _, _ = strings.Cut(ofShop, "\n\n")
+				require.Contains(t, worse, "shop: Tool error rate")
+				worse += ofShop
+			}
 			for _, kpi := range []string{"shop: Containment rate", "shop: Tool error rate", "bank: LLM error rate"} {
 				require.Contains(t, worse, kpi)
 			}
@@ -129,19 +145,25 @@ func TestReportWhyAndVerdictFindTheDemoStory(t *testing.T) {
 	}
 }
 
-// openIncidents returns the labels of the open incidents.
-func openIncidents(set *collectors.Set, now time.Time) (open []string) {
-	set.AnticipateIncidents(now.UnixNano())
-	for _, f := range set.Families() {
-		if gauge, ok := f.(metric.Scalars); ok && f.Def() == collectors.IncidentStart {
-			for i, start := range gauge.Read(nil, now.UnixNano()) {
-				if start > 0 {
-					open = append(open, strings.Join(f.Labels(nil, i), " "))
-				}
+// searchesOfBot returns the cases for the KPIs that a broken tool affects, and a function that adds an event to them.
+func searchesOfBot(t *testing.T, bot string, cfg collectors.Config) (map[string]*why.Cases, func(time.Time, *event.Event)) {
+	searches := map[string]*why.Cases{}
+	var sets []*collectors.Set
+	for kpi, alert := range map[string]string{"handover": "BotHandoverRateHigh", "fallback": "BotFallbackRateHigh"} {
+		question, err := why.Lookup(alert)
+		require.NoError(t, err)
+		cases, set := why.New(question, cfg)
+		set.FactsOnly()
+		searches[kpi] = cases
+		sets = append(sets, set)
+	}
+	return searches, func(at time.Time, e *event.Event) {
+		for _, set := range sets {
+			if e.Bot == bot {
+				set.Apply(at.UnixNano(), e, nil)
 			}
 		}
 	}
-	return open
 }
 
 func TestDemoStoryHasItsSchedule(t *testing.T) {
@@ -170,6 +192,9 @@ func TestDemoStoryHasItsSchedule(t *testing.T) {
 		{march(13, 16), "bank", outage},
 		{march(13, 12), "shop", usual},
 		{march(13, 17), "bank", usual},
+		{march(18, 5), "bank", usual},
+		{march(18, 5), "shop", simulate.Behavior{ModelErrorShare: 0.005, Load: 0.1}},
+		{march(18, 9), "shop", usual},
 	} {
 		var got simulate.Behavior
 		story.adjust(c.at, c.bot, "web", &got)

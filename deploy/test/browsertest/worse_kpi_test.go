@@ -33,6 +33,17 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 	b := newTab(startChromium(t, chromium, host), t)
 	b.load(chromedp.Navigate(demo.URL() + "/report"))
 
+	t.Run("the open incident and its cause fit the first screen of a phone", func(t *testing.T) {
+		phone := newTab(b.ctx, t)
+		phone.do(chromedp.EmulateViewport(390, 700))
+		for _, path := range []string{"/", "/report"} {
+			phone.load(chromedp.Navigate(demo.URL() + path))
+			assert.Less(t, eval[float64](phone, `document.querySelector("#incidents strong").getBoundingClientRect().bottom`), 700.0, path)
+			phone.do(phone.run(`document.querySelector("#incidents details").open = true`))
+			assert.LessOrEqual(t, eval[int](phone, "document.documentElement.scrollWidth"), 390, path)
+		}
+	})
+
 	const link = `.changes.worse a[href*="bot=shop"][href$="#chart-tool-error-rate"]`
 	why := eval[string](b, `[...document.querySelectorAll(".commands p")].
 		find((p) => p.textContent.startsWith("shop: Tool error rate")).querySelector("code").textContent`)
