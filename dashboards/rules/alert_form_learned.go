@@ -67,7 +67,6 @@ func (i incidentAlert) rule(sel selection, a Alert) Alert {
 	if i.canWorsen() { // its label makes a worsening a new alert
 		gauges = i.worsenings(sel.scope).Or(gauges)
 		subject = append(subject, collectors.Worsened)
-		a.comment = "The gauges stay at 1 or more until a recovery, or for 3 weeks."
 	}
 	// The subquery lags by up to a minute. If the rule matched after the incident's end, its annotations would lose their figures.
 	current := gauges.Max(subject...)

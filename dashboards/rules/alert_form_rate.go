@@ -80,7 +80,7 @@ func (r thresholdRule) add() {
 			formatPercent(chance.share), r.alert.wholes, chance.plus)
 	}
 	if !r.isTarget() {
-		a.comment = "The threshold does not apply to an incident that the exporter has found" + r.alert.exempt + "."
+		a.comment = "The threshold does not apply to a detected incident" + r.alert.exempt + "."
 	}
 	// If the rate has become usual, hysteresis would keep the alert firing forever.
 	if r.isTarget() || !r.alert.oftenHigh {

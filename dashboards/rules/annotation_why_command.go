@@ -6,6 +6,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
@@ -56,7 +57,12 @@ func (a *Alert) firstWindowStart(cfg Config) string {
 	}
 	subject := append(cfg.InstallationLabels(), metric.Bot, metric.Channel, collectors.Tool, collectors.Segment)
 	subject = slices.DeleteFunc(subject, func(l metric.Label) bool { return !slices.Contains(a.Expr.Labels(), l.Name) })
-	matchers, arguments := subjectMatchers(subject, fmt.Sprintf("alertname=%q", a.Name))
-	return fmt.Sprintf("{{ range printf `min(ALERTS_FOR_STATE{%s} or vector(time())) - %.0f` %s | query }}",
-		matchers, window.seconds(), arguments)
+	hasCluster := slices.ContainsFunc(subject, isCluster)
+	matchers, arguments := subjectMatchers(slices.DeleteFunc(subject, isCluster), fmt.Sprintf("alertname=%q", a.Name))
+	starts := "ALERTS_FOR_STATE{" + matchers + "}"
+	if hasCluster { // A matcher would not do, because Thanos Ruler adds its own cluster to the series, but not to $labels.
+		starts += " unless on (cluster) " + self.Ready.Name + "{cluster!=%q}"
+		arguments += " $labels.cluster"
+	}
+	return fmt.Sprintf("{{ range printf `min(%s or vector(time())) - %.0f` %s | query }}", starts, window.seconds(), arguments)
 }

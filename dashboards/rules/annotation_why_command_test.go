@@ -35,12 +35,20 @@ func TestWhyCommandStartsWithTheAlertsOwnInstallation(t *testing.T) {
 					}
 					ours := fmt.Sprintf(series, fmt.Sprintf(`bot="b",channel="c\x20&\x20d",%s=%q`, label, own), 3000)
 					staging := fmt.Sprintf(series, `bot="b",channel="c\x20&\x20d",`+label+`="staging"`, 1200)
+					staging += `bot_exporter_ready{` + label + `="staging"} 1;`
 					require.Contains(t, command(ours), " --from=1970-01-01T00:")
 					require.Equal(t, command(ours), command(ours+staging))
 				})
 			}
 		}
 	}
+}
+
+func TestWhyCommandFindsItsStartIfOnlyTheRulerAddsACluster(t *testing.T) {
+	const series = `ALERTS_FOR_STATE{alertname="BotCSATLow",bot="b",channel="c\x20&\x20d",cluster="ruler"} -60; bot_exporter_ready 1`
+	h := firingCase{interval: "1m", series: series}.history(t)
+	firing := promql.Sample{Metric: labels.FromStrings("job", "j", "bot", "b", "channel", "c & d")}
+	require.Contains(t, h.expandAnnotation(t, rulesNamed(t, "BotCSATLow", "{}")[0].whyCommand(Defaults()), firing), " --from=1969-12-24T23:59:00Z")
 }
 
 func TestWhyCommandStartsWithTheAlertsPeriod(t *testing.T) {

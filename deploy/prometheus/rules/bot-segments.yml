@@ -4,7 +4,6 @@ groups:
     interval: 1m
     rules:
       # Fires if a segment's escalation or abandonment rate is higher than usual, unless another incident explains it.
-      # The gauges stay at 1 or more until a recovery, or for 3 weeks.
       - alert: BotSegmentUnhealthy
         expr: |-
           (

@@ -4,7 +4,6 @@ groups:
     interval: 1m
     rules:
       # Fires if the tool error rate is higher than usual.
-      # The gauges stay at 1 or more until a recovery, or for 3 weeks.
       - alert: BotToolErrorsHigh
         expr: |-
           (
@@ -40,7 +39,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"} > 0)` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool | printf `count_values("from", %[1]s - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - %[1]s) / 900, 1))), 86400))` | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
       # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and keeps firing until its recent value is below 17%.
-      # The threshold does not apply to an incident that the exporter has found, or if very few chats raise the rate.
+      # The threshold does not apply to a detected incident, or if very few chats raise the rate.
       - alert: BotToolErrorsHigh
         expr: |-
           sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1h]))
@@ -63,8 +62,9 @@ groups:
             A high percentage of the calls to one tool fail.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotToolErrorsHigh --bot={{ urlquery $labels.bot }}
-            {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,alertname="BotToolErrorsHigh"} or vector(time())) - 3600`
-            $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,alertname="BotToolErrorsHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q}
+            or vector(time())) - 3600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool $labels.cluster | query }}
+            --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md

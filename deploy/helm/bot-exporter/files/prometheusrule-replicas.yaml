@@ -11,7 +11,6 @@ spec:
       interval: 1m
       rules:
         # Fires if the chat handover rate is higher than usual, unless LLM errors explain it.
-        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotHandoverRateHigh
           expr: |-
             (
@@ -56,7 +55,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"} > 0)` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - %[1]s) / 900, 1))), 86400))` | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
         # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, and the count in 1h is beyond chance (20% of the chats plus 15).
-        # The threshold does not apply to an incident that the exporter has found, or to a bot that usually reaches 24% or is new and below 85%.
+        # The threshold does not apply to a detected incident, or to a bot that usually reaches 24% or is new and below 85%.
         - alert: BotHandoverRateHigh
           expr: |-
             (
@@ -81,8 +80,8 @@ spec:
               Users ask for a human agent in a high percentage of chats.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotHandoverRateHigh --bot={{ urlquery $labels.bot }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotHandoverRateHigh"} or vector(time())) - 86400`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotHandoverRateHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q}
+              or vector(time())) - 86400` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
@@ -141,8 +140,8 @@ spec:
               of accepted handover requests.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotHandoverWaitLong --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotHandoverWaitLong"} or vector(time())) - 3600`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotHandoverWaitLong"} unless on (cluster) bot_exporter_ready{cluster!=%q}
+              or vector(time())) - 3600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
@@ -210,8 +209,8 @@ spec:
               agent joined. The rate over the last 6 hours shows no recovery.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotHandoverUnanswered --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotHandoverUnanswered"} or vector(time())) - 86400`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotHandoverUnanswered"} unless on (cluster) bot_exporter_ready{cluster!=%q}
+              or vector(time())) - 86400` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverUnanswered.md
@@ -262,8 +261,8 @@ spec:
               In the last 10 minutes, users started new chats, but the bot did not respond to any message. The threshold is 20 user messages.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} or vector(time())) - 600`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time())) - 600`
+              $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
@@ -287,8 +286,8 @@ spec:
               In the last 45 minutes, users started new chats, but the bot did not respond to any message. The threshold is 15 user messages.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} or vector(time())) - 2700`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time())) - 2700`
+              $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=45m&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
@@ -312,8 +311,8 @@ spec:
               In the last day, users started new chats, but the bot did not respond to any message. The threshold is 5 user messages.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} or vector(time())) - 86400`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time()))
+              - 86400` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
@@ -336,13 +335,12 @@ spec:
               10% of responses.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotAnswersSlow --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotAnswersSlow"} or vector(time())) - 600`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotAnswersSlow"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time()))
+              - 600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
         # Fires if the fallback rate is higher than usual, unless LLM errors explain it.
-        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotFallbackRateHigh
           expr: |-
             (
@@ -381,7 +379,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"} > 0)` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - %[1]s) / 900, 1))), 86400))` | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
         # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, and keeps firing until its recent value is below 17%.
-        # The threshold does not apply to an incident that the exporter has found, or if very few chats raise the rate.
+        # The threshold does not apply to a detected incident, or if very few chats raise the rate.
         - alert: BotFallbackRateHigh
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[1h])))
@@ -404,13 +402,12 @@ spec:
               A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotFallbackRateHigh --bot={{ urlquery $labels.bot }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotFallbackRateHigh"} or vector(time())) - 3600`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotFallbackRateHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q}
+              or vector(time())) - 3600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
         # Fires if the abandonment rate is higher than usual, unless LLM errors explain it.
-        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotChatsAbandoned
           expr: |-
             (
@@ -450,7 +447,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"} > 0)` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - %[1]s) / 900, 1))), 86400))` | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
         # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and keeps firing until its recent value is below 25.5%.
-        # The threshold does not apply to an incident that the exporter has found.
+        # The threshold does not apply to a detected incident.
         - alert: BotChatsAbandoned
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h])))
@@ -474,8 +471,8 @@ spec:
               user message or a handover) are included.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotChatsAbandoned --bot={{ urlquery $labels.bot }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotChatsAbandoned"} or vector(time())) - 21600`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotChatsAbandoned"} unless on (cluster) bot_exporter_ready{cluster!=%q}
+              or vector(time())) - 21600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-12h&var-smoothing=6h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
@@ -483,7 +480,6 @@ spec:
       interval: 1m
       rules:
         # Fires if a segment's escalation or abandonment rate is higher than usual, unless another incident explains it.
-        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotSegmentUnhealthy
           expr: |-
             (
@@ -531,7 +527,6 @@ spec:
       interval: 1m
       rules:
         # Fires if the negative feedback rate is higher than usual, unless LLM errors explain it.
-        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotNegativeFeedbackHigh
           expr: |-
             (
@@ -576,7 +571,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"} > 0)` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - %[1]s) / 900, 1))), 86400))` | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
         # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, and keeps firing until its recent value is below 34%.
-        # The threshold does not apply to an incident that the exporter has found, or if very few chats raise the rate.
+        # The threshold does not apply to a detected incident, or if very few chats raise the rate.
         - alert: BotNegativeFeedbackHigh
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating="negative"}[1d])))
@@ -599,8 +594,8 @@ spec:
               A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotNegativeFeedbackHigh --bot={{ urlquery $labels.bot }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotNegativeFeedbackHigh"} or vector(time())) - 86400`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotNegativeFeedbackHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q}
+              or vector(time())) - 86400` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
@@ -637,13 +632,12 @@ spec:
               customer satisfaction (CSAT) surveys.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotCSATLow --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotCSATLow"} or vector(time())) - 604800`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotCSATLow"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time()))
+              - 604800` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-14d&var-smoothing=7d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
         # Fires if the average CSAT rating is lower than usual, unless LLM errors explain it.
-        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotCSATDropped
           expr: |-
             (
@@ -706,8 +700,8 @@ spec:
               satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotCSATResponseCollapsed --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotCSATResponseCollapsed"} or vector(time())) - 86400`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotCSATResponseCollapsed"} unless on (cluster) bot_exporter_ready{cluster!=%q}
+              or vector(time())) - 86400` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATResponseCollapsed.md
@@ -767,8 +761,8 @@ spec:
               Either users cannot reach the bot, or its events are not reaching the exporter.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotTrafficStopped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotTrafficStopped"} or vector(time())) - 480`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotTrafficStopped"} unless on (cluster) bot_exporter_ready{cluster!=%q}
+              or vector(time())) - 480` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
@@ -800,8 +794,8 @@ spec:
               Either users cannot reach the bot, or its events are not reaching the exporter.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotTrafficStopped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotTrafficStopped"} or vector(time())) - 3000`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotTrafficStopped"} unless on (cluster) bot_exporter_ready{cluster!=%q}
+              or vector(time())) - 3000` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=50m&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
@@ -833,8 +827,8 @@ spec:
               Either users cannot reach the bot, or its events are not reaching the exporter.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotTrafficStopped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotTrafficStopped"} or vector(time())) - 10800`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotTrafficStopped"} unless on (cluster) bot_exporter_ready{cluster!=%q}
+              or vector(time())) - 10800` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-6h&var-smoothing=3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
@@ -865,8 +859,9 @@ spec:
               Either users cannot reach the bot, or its events are not reaching the exporter.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotTrafficStopped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotTrafficStopped"} or vector(time())) - 259200`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotTrafficStopped"} unless on (cluster) bot_exporter_ready{cluster!=%q}
+              or vector(time())) - 259200` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }}
+              --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-6d&var-smoothing=3d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
@@ -903,7 +898,6 @@ spec:
       interval: 1m
       rules:
         # Fires if the LLM error rate is higher than usual.
-        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotModelErrorsHigh
           expr: |-
             (
@@ -944,7 +938,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"} > 0)` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | printf `count_values("from", %[1]s - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - %[1]s) / 900, 1))), 86400))` | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
         # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and keeps firing until its recent value is below 8.5%.
-        # The threshold does not apply to an incident that the exporter has found, or if very few chats raise the rate.
+        # The threshold does not apply to a detected incident, or if very few chats raise the rate.
         - alert: BotModelErrorsHigh
           expr: |-
             (
@@ -977,8 +971,8 @@ spec:
               or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))) > 0)` $subject | query }}
               {{- with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }}
               To find the cause, run: bot-exporter why BotModelErrorsHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotModelErrorsHigh"} or vector(time())) - 21600`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotModelErrorsHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q}
+              or vector(time())) - 21600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-6h&var-smoothing=15m&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
@@ -1013,8 +1007,8 @@ spec:
               or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d])))) > 0)` $subject | query }}
               {{- with . | first | label "model" }} Compared with yesterday, the cost increased most for the model "{{ . }}".{{ end }}{{ end }}
               To find the cause, run: bot-exporter why BotModelCostHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotModelCostHigh"} or vector(time())) - 86400`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotModelCostHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time()))
+              - 86400` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelCostHigh.md
@@ -1046,7 +1040,6 @@ spec:
       interval: 1m
       rules:
         # Fires if the tool error rate is higher than usual.
-        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotToolErrorsHigh
           expr: |-
             (
@@ -1082,7 +1075,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"} > 0)` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool | printf `count_values("from", %[1]s - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - %[1]s) / 900, 1))), 86400))` | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
         # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and keeps firing until its recent value is below 17%.
-        # The threshold does not apply to an incident that the exporter has found, or if very few chats raise the rate.
+        # The threshold does not apply to a detected incident, or if very few chats raise the rate.
         - alert: BotToolErrorsHigh
           expr: |-
             sum by (cluster, namespace, job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[1h])))
@@ -1105,8 +1098,9 @@ spec:
               A high percentage of the calls to one tool fail.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotToolErrorsHigh --bot={{ urlquery $labels.bot }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,alertname="BotToolErrorsHigh"} or vector(time())) - 3600`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,alertname="BotToolErrorsHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q}
+              or vector(time())) - 3600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool $labels.cluster | query }}
+              --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
@@ -1142,13 +1136,12 @@ spec:
               previous week, plus 5 percentage points.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotBlocksAboveLastWeek --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotBlocksAboveLastWeek"} or vector(time())) - 3600`
-              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotBlocksAboveLastWeek"} unless on (cluster) bot_exporter_ready{cluster!=%q}
+              or vector(time())) - 3600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
               {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
         # Fires if the average score is higher or lower than usual, unless LLM errors explain it.
-        # The gauges stay at 1 or more until a recovery, or for 3 weeks.
         - alert: BotEvaluationScoreDropped
           expr: |-
             (
