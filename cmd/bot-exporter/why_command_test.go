@@ -122,9 +122,8 @@ func TestWhyDistinguishesTypesOfCauses(t *testing.T) {
 			}
 			return "desktop", 0.04
 		},
-		`No topic, tool or model stands out, but the data does not rule one out\.\n  [56]\d% of 211 bot messages were fallbacks, compared with \d+% before\.\n  Example chats: c\d+ and c\d+\n` +
-			`\nOne channel can have too few bot messages to show a cause\. To analyze all channels, omit --channel\.\n` +
-			`\nThe bot shop had a release at 2026-12-23 23:50 UTC\. To check that release, run: \S+ verdict --from=2026-12-23T23:50:00Z --bot=shop --channel=web --events=\S+/events\.ndjson\n\nCheck the bot itself`: func() (string, float64) {
+		`Likely cause: release "2026-12-23 23:50 UTC"\n  [56]\d% of 211 matching bot messages were fallbacks, compared with \d+% before\.\n  Example chats: c\d+ and c\d+\n` +
+			`\nThe bot shop had a release at 2026-12-23 23:50 UTC\. To check that release, run: \S+ verdict --from=2026-12-23T23:50:00Z --bot=shop --channel=web --events=\S+/events\.ndjson\n$`: func() (string, float64) {
 			return []string{"desktop", "mobile"}[rng.IntN(2)], 0.6
 		},
 	} {
