@@ -45,7 +45,7 @@ func TestListGroupsIncidentsByBotAndCause(t *testing.T) {
 		rise("shop", "web", "handover"), rise("shop", "sms", "handover"), rise("shop", "web", "fallback"))
 	assert.Equal(t, []string{
 		"Bot shop, since about Mar 2 11:00 UTC",
-		"Handover rate is up on web, app (looks usual again). Fallback rate is up on web.", `Likely cause: model "a". On the web.`,
+		"Handover rate is up on web, app (app looks usual again). Fallback rate is up on web.", `Likely cause: model "a". On the web.`,
 		"Handover rate is up on sms.", `Likely cause: topic "b". By SMS.`,
 		"Handover rate is up on email.",
 		"Bot bank, since about Mar 2 12:00 UTC",
