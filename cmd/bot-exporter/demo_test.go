@@ -48,6 +48,7 @@ func TestDemoFillsEveryModuleAndCleansUp(t *testing.T) {
 	require.Regexp(t, `(?s)Worst segment.{1,200}business`, page)
 	require.EqualValues(t, 12345, d.value("bot_exporter_series_limit"))
 	require.EqualValues(t, 1, d.value("bot_exporter_time_zone_info", `"Asia/Tokyo"`))
+	d.Find(regexp.MustCompile(`(Press Ctrl-C)`))
 	out := d.Out.String()
 	require.Contains(t, out, d.Address+"/metrics", "the demo must print its URL")
 	require.Contains(t, out, "nats://127.0.0.1:")
