@@ -22,7 +22,11 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 	chromium := proctest.Tool(t, "CHROMIUM")
 	program := proctest.Program(t)
 	anyPort := proctest.Loopback() + ":0"
-	command := exec.Command(program, "demo", "--speed=0.1", "--time.zone=Asia/Tokyo", "--nats.embedded.address=127.0.0.1:0",
+	zone := "Asia/Tokyo"
+	if time.Now().UTC().Weekday() == time.Sunday { // Early on Monday, the open incident would be a third incident of last week.
+		zone = "America/Phoenix"
+	}
+	command := exec.Command(program, "demo", "--speed=0.1", "--time.zone="+zone, "--nats.embedded.address=127.0.0.1:0",
 		"--web.listen-address="+anyPort, "--receive.listen-address="+anyPort)
 	command.Env = append(os.Environ(), "TMPDIR="+t.TempDir())
 	p := proctest.Start(t, command)
@@ -94,7 +98,7 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 		b.do(b.run(`document.querySelector("#chart-unique-users a").focus()`), chromedp.KeyEvent(kb.Tab), chromedp.KeyEvent(kb.ArrowRight))
 		shown := eval[string](b, `getComputedStyle(document.querySelector("#chart-chats h3"), "::after").content`)
 		b.load(chromedp.KeyEvent(kb.Enter))
-		assert.Regexp(t, `^Tuesday, .*, bot "shop" Asia/Tokyo$`, b.texts("h1")[0])
+		assert.Regexp(t, `^Tuesday, .*, bot "shop" `+zone+`$`, b.texts("h1")[0])
 		assert.Regexp(t, `^"Tue .*: `+b.texts("#kpi-chats b")[0]+`"$`, shown)
 	})
 }
