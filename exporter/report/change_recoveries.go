@@ -10,7 +10,7 @@ func (t *timeline) isBackToUsual(s *kpiSeries) bool {
 	if s.kpi.NoDirection || s.isTraffic() || !s.hasOutlierIn(t.previous) || !s.matters(s.now, s.before) {
 		return false
 	}
-	calm := s.withSwing(minSwing) // The incident itself inflates the estimated swing.
+	calm := s.withMinSwing() // The incident itself inflates the estimated swing.
 	isBetter := calm.improvement(s.now, s.before) >= outlierDeviations
 	isStillWorse := calm.improvement(s.now, s.usual) <= -clearlyWorse
 	closedShare := (s.before.value() - s.now.value()) / (s.before.value() - s.usual.value())

@@ -46,10 +46,10 @@ func (s *kpiSeries) rise(now, before observation) float64 {
 	return deviations(s.scale, now, before, s.swing)
 }
 
-// withSwing returns a copy of the series that has another swing.
-func (s *kpiSeries) withSwing(swing float64) *kpiSeries {
+// withMinSwing returns a copy of the series that has the lowest possible swing.
+func (s *kpiSeries) withMinSwing() *kpiSeries {
 	copied := *s
-	copied.swing = swing
+	copied.swing = minSwing
 	return &copied
 }
 

@@ -59,7 +59,7 @@ func (t *timeline) findHolidays(s, chats *kpiSeries) {
 		days = append(days, calendar.Day{Weekday: t.spans[i].From.Weekday(), Traffic: chats.spans[i].sum})
 	}
 	for n, day := range days {
-		if s.withSwing(minSwing).improvement(s.spans[t.earlier[n]], daysOff) >= outlierDeviations { // A failure may have begun since.
+		if s.withMinSwing().improvement(s.spans[t.earlier[n]], daysOff) >= outlierDeviations { // A failure may have begun since.
 			continue
 		}
 		day.Traffic *= now[day.Weekday] / max(1, before[day.Weekday])
@@ -138,7 +138,7 @@ func (s *kpiSeries) typical(spans []int) observation {
 // recovered. The period is then far better than a typical span, but far worse than some spans. Otherwise, it returns nil.
 func (t *timeline) outsideLongIncident(s *kpiSeries, spans []int, typical observation) (rest []int) {
 	const minFactor = 2
-	calm := s.withSwing(minSwing)
+	calm := s.withMinSwing()
 	isFarBetter := func(a, b observation) bool {
 		return calm.improvement(a, b) >= outlierDeviations && s.factor(a, b) >= minFactor
 	}
@@ -166,7 +166,7 @@ func (t *timeline) isOutlier(s *kpiSeries, span int, typical observation) bool {
 	}
 
 	isOneOff := isFarWorse && s.improvement(o, t.sameWeekday(s, span)) <= -clearlyWorse
-	calm := s.withSwing(minSwing) // The estimated swing may be due to the very incidents that are sought.
+	calm := s.withMinSwing() // The estimated swing may be due to the very incidents that are sought.
 	isExtreme := s.factor(o, typical) >= calendar.MaxFactor(onWeekend) && calm.improvement(o, typical) <= -outlierDeviations
 	isHoliday := s.weekend.HadHoliday(t.spans[span].From) && math.Abs(calm.rise(o, typical)) >= outlierDeviations
 	return isOneOff || isExtreme || isHoliday

@@ -48,7 +48,8 @@ func (q *queue) update(open []incident.Incident) {
 	known := q.entries
 	q.entries = map[incident.Subject]*entry{}
 	q.ordered = nil
-	for _, i := range open {
+	for n := range open {
+		i := &open[n]
 		if alertOf(i.Subject) == "" {
 			continue
 		}
@@ -56,7 +57,7 @@ func (q *queue) update(open []incident.Incident) {
 		if e == nil || !e.Since.Equal(i.Since) {
 			e = &entry{}
 		}
-		e.Incident = i
+		e.Incident = *i
 		q.entries[i.Subject] = e
 		q.ordered = append(q.ordered, e)
 	}
@@ -109,7 +110,8 @@ func (q *queue) finish(batch []incident.Incident, found map[incident.Subject]inc
 		q.restedAt = start
 	}
 	q.restedAt = q.restedAt.Add(restFactor * end.Sub(start))
-	for _, i := range batch {
+	for n := range batch {
+		i := &batch[n]
 		e := q.entries[i.Subject]
 		if e == nil || !e.Since.Equal(i.Since) {
 			continue
@@ -131,12 +133,13 @@ func (q *queue) cause(s incident.Subject) incident.Cause {
 	return incident.Cause{}
 }
 
-func (q *queue) answered() (list []entry) {
+// answered returns copies of the entries that have an answer.
+func (q *queue) answered() (list []*entry) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for _, e := range q.ordered {
 		if e.cause != (incident.Cause{}) {
-			list = append(list, *e)
+			list = append(list, new(*e))
 		}
 	}
 	return list

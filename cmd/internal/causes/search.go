@@ -58,7 +58,8 @@ func (f *Finder) search(ctx context.Context, batch []incident.Incident) (found m
 		return nil, err
 	}
 	found = map[incident.Subject]incident.Cause{}
-	for _, i := range batch {
+	for n := range batch {
+		i := &batch[n]
 		if ctx.Err() != nil {
 			return found, context.Cause(ctx)
 		}

@@ -149,7 +149,7 @@ func (c *Cases) compare(cases []judgedCase, from, until time.Time) Answer {
 			compared = part
 		}
 	}
-	if a.Causes != nil && !a.Causes[0].Values.isSpecific() && !c.question.ServiceDesk {
+	if len(a.Causes) > 0 && !a.Causes[0].Values.isSpecific() && !c.question.ServiceDesk {
 		c.blameRelease(&a, compared)
 	}
 	for i := range a.Causes {
