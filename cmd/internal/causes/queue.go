@@ -11,7 +11,7 @@ const (
 	// The pause between the searches for one incident grows by pauseFactor, because later searches add little.
 	minPause, maxPause, pauseFactor = time.Minute, 6 * time.Hour, 4
 	// Searches run for one part in restFactor of the time. The first searches for new incidents can run ahead by maxBurst.
-	restFactor, maxBurst = 12, time.Minute
+	restFactor, maxBurst = 15, 2 * time.Minute
 	// Incidents share a search if they began within this time, because the events are sampled around the start.
 	sameStart = 3 * time.Hour
 )
