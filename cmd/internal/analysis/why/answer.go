@@ -152,8 +152,12 @@ func (c *Cases) compare(cases []judgedCase, from, until time.Time) Answer {
 	if len(a.Causes) > 0 && !a.Causes[0].Values.isSpecific() && !c.question.ServiceDesk {
 		c.blameRelease(&a, compared)
 	}
+	if len(a.Causes) > 0 && a.Causes[0].found.isNarrow {
+		a.Causes[0].found.isNarrow = !c.beganWithRelease(&a, compared)
+	}
+	isOnlyProblem := len(a.Causes) == 1 && (a.Rest == nil || a.Rest.Status != Affected)
 	for i := range a.Causes {
-		a.Causes[i].channels = compared.explainedChannels(a.Causes[i].found, a.Before.All)
+		a.Causes[i].channels = compared.explainedChannels(a.Causes[i].found, a.Before.All, isOnlyProblem)
 	}
 	a.Weighted = compared.weightedPercent(a)
 	if c.question.abandonment {

@@ -10,9 +10,16 @@ import (
 // A cause explains a channel unless a rise in the whole channel, or another attribute, has this much more evidence there.
 const maxOverallLead, maxAttributeLead = 0.5, 4
 
+// minLeadAmongProblems is the evidence by which a cause must beat a rise in the whole channel if the bot has another problem too.
+const minLeadAmongProblems = 3
+
 // explainedChannels returns the channels whose rise the cause c explains. A cause that was found in all channels together can
 // stem from a large channel, while another channel has a different problem.
-func (s *sample) explainedChannels(c candidate, from int) (names []string) {
+func (s *sample) explainedChannels(c candidate, from int, isOnlyProblem bool) (names []string) {
+	minLead := -maxOverallLead
+	if !isOnlyProblem && s.attributes(c).isSpecific() {
+		minLead = minLeadAmongProblems
+	}
 	matching, _ := s.count(from, len(s.cases), c.matches)
 	matchingBefore, _ := s.count(0, from, c.matches)
 	for id, v := range s.values {
@@ -23,7 +30,7 @@ func (s *sample) explainedChannels(c candidate, from int) (names []string) {
 		channel := candidate{factors: []uint32{uint32(id)}}
 		now, allNow := s.count(from, len(s.cases), channel.matches)
 		before, allBefore := s.count(0, from, channel.matches)
-		rival := excessScore(1, allNow, allBefore, allNow, allBefore) - maxOverallLead
+		rival := excessScore(1, allNow, allBefore, allNow, allBefore) + minLead
 		for n := range now {
 			rival = max(rival, excessScore(1, now[n], before[n], allNow, allBefore)-maxAttributeLead)
 		}

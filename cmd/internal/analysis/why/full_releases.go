@@ -53,6 +53,14 @@ func (c *Cases) blameRelease(a *Answer, s *sample) {
 	}
 }
 
+// beganWithRelease reports whether the first cause is a release that blameRelease would have named too. A few chats of the old version,
+// such as those with late ratings, are enough to make the new version stand out narrowly.
+func (c *Cases) beganWithRelease(a *Answer, s *sample) bool {
+	byTime := Answer{Since: a.Since, Causes: make([]Cause, 1)}
+	c.blameRelease(&byTime, s)
+	return slices.Equal(byTime.Causes[0].Values, a.Causes[0].Values)
+}
+
 // sparesChannel reports whether the problem seems to be limited to some channels.
 func (a *Answer) sparesChannel() bool {
 	if a.Breakdowns == nil {

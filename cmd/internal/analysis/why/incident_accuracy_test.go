@@ -144,7 +144,7 @@ func (a accuracy) plus(want, got string) accuracy {
 }
 
 // TestIncidentsGetTheirCausesWhenTheyOpen runs a small sample, or the whole benchmark if WHY_SEED is set. The search was tuned on
-// the seeds 1 to 3.
+// the seeds below 30.
 func TestIncidentsGetTheirCausesWhenTheyOpen(t *testing.T) {
 	testutil.Slow(t)
 	seed := uint64(number(os.Getenv("WHY_SEED")))

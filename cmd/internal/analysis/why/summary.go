@@ -2,6 +2,7 @@ package why
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -19,7 +20,7 @@ const (
 )
 
 // commonError matches the errors that a summary quotes. Any other error can be free text with personal data.
-var commonError = regexp.MustCompile(`(?i)^([45]\d\d|timeout|rate_limit(ed)?|unavailable|overloaded|blocked)$`)
+var commonError = regexp.MustCompile(`(?i)^((http_)?[45]\d\d|timeout|rate_limit(ed)?|unavailable|overloaded|blocked)$`)
 
 // Summarize returns the cause that Explain gives for an incident in one channel. The cases must include all channels of the bot.
 func (c *Cases) Summarize(channel string, since, until time.Time) incident.Cause {
@@ -38,8 +39,22 @@ func (c *Cases) Summarize(channel string, since, until time.Time) incident.Cause
 	if !cause.Values.isSpecific() {
 		cause.Values = nil
 	}
-	figures := describeCause(a.Question, cause, false)[1:]
-	return incident.Cause{Name: c.publicName(cause.Values), Evidence: strings.Join(strings.Fields(strings.Join(figures, " ")), " ")}
+	return incident.Cause{Name: c.publicName(cause.Values), Evidence: cmp.Or(cause.Separate, &a).evidenceFor(cause)}
+}
+
+// evidenceFor returns the figures of a cause, for a reader who does not see the rest of the answer.
+func (a *Answer) evidenceFor(c *Cause) string {
+	hasHealthyPast := c.Before.All > 0 && c.clearlyWorseThan(c.Before)
+	if hasHealthyPast || c.Values == nil || a.Before.All == 0 {
+		return strings.TrimSpace(describeCause(a.Question, c, false)[1])
+	}
+	// The earlier cases of a new version or error can already be part of the problem, so they would make it look harmless.
+	rate := a.Question.Describe(c.Percent(), countCases(c.All, "matching "+a.Question.Cases))
+	text := fmt.Sprintf("%s, compared with %.0f%% of all %s before.", rate, a.Before.Percent(), a.Question.Cases)
+	if c.ExpectedCases > 0 {
+		text += fmt.Sprintf(" The usual number of matches is %d.", c.ExpectedCases)
+	}
+	return text
 }
 
 // publicName lists attributes for a label, without the bot and the channel, and without anything that can identify a chat or a user.
@@ -48,6 +63,7 @@ func (c *Cases) publicName(values Attributes) string {
 	for _, v := range values.withoutImplied() {
 		switch {
 		case v.Dimension <= chats.Channel:
+		case v.Dimension == chats.Version && len(names) > 0 && c.isCurrent(v): // It may only mark the time of the other cause.
 		case v.Dimension == chats.ReleaseTime:
 			names = append(names, v.Quoted())
 		case v.Dimension == chats.Source: // A source can contain a chat ID.
@@ -67,6 +83,13 @@ func (c *Cases) publicName(values Attributes) string {
 		names = names[:len(names)-1]
 	}
 	return strings.Join(names, ", ")
+}
+
+// isCurrent reports whether most of the latest cases have a value.
+func (c *Cases) isCurrent(v chats.DimensionValue) bool {
+	const latest = 30
+	having := candidate{factors: []uint32{uint32(slices.Index(c.Values, v))}}
+	return share(c.judged[max(0, len(c.judged)-latest):], having).All >= mostCases*latest
 }
 
 // hasManyUsers reports whether at least minUsers users have a value. A chat without a user counts as one user.

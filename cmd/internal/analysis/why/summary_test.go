@@ -45,6 +45,17 @@ func TestSummaryNamesOnlyWhatIsSafeAndLikely(t *testing.T) {
 	}
 }
 
+func TestEvidenceDoesNotCompareACauseWithItsOwnFailures(t *testing.T) {
+	const healthy = "Fallback rate --from=8\n0-10 300 ask reply\n"
+	for traffic, want := range map[string]string{
+		"8-10 60 version=2 ask fallback":   "100% of 60 matching bot messages were fallbacks, compared with 0% of all bot messages before.",
+		"7.8-10 66 version=2 ask fallback": "were fallbacks, compared with 2% of all bot messages before. The usual number of matches is 3.",
+	} {
+		cases, _ := explainExample(t, healthy+traffic)
+		assert.Contains(t, cases.Summarize("web", hour("8"), hour("10")).Evidence, want)
+	}
+}
+
 func TestWhatEveryChatHasIsNoCause(t *testing.T) {
 	const traffic = "Chat handover rate --from=8\n0-8 400 ask llm:m reply\n8-10 90 ask llm:m reply handover\n"
 	for name, others := range map[string]string{
@@ -84,6 +95,44 @@ func TestEachChannelGetsItsOwnCause(t *testing.T) {
 	require.NoError(t, r.writeJSON(&document))
 	assert.Contains(t, document.String(), `"topic b"`)
 	assert.Contains(t, document.String(), `"description": "CSAT ratings were 4 or lower on the 5-point scale"`)
+}
+
+func TestSmallChannelDoesNotBorrowTheCauseOfAnotherProblem(t *testing.T) {
+	cases, _ := explainExample(t, `Fallback rate --from=8
+0-8 200 topic=a ask reply
+0-10 300 topic=b ask reply
+8-10 100 topic=a ask fallback
+0-10 200 channel=app topic=b ask reply
+8-10 20 channel=app topic=b ask fallback
+0-10 15 channel=kiosk topic=a ask reply
+0-10 40 channel=kiosk topic=b ask reply
+0-8 3 channel=kiosk topic=b ask fallback
+8-10 5 channel=kiosk topic=a ask fallback
+8-10 4 channel=kiosk topic=b ask fallback`)
+	assert.Equal(t, `topic "a"`, cases.Summarize("web", hour("8"), hour("10")).Name)
+	assert.Empty(t, cases.Summarize("kiosk", hour("8"), hour("10")).Name)
+}
+
+func TestReleaseIsNamedAlthoughSomeChatsHaveTheOldVersion(t *testing.T) {
+	for old := 1; old <= 4; old++ {
+		cases, _ := explainExample(t, fmt.Sprintf(`Fallback rate --from=8
+0-8 200 version=1 ask reply
+0-8 20 version=1 ask fallback
+8-10 %d version=1 ask reply
+8-10 20 version=2 ask reply
+8-10 25 version=2 ask fallback`, old))
+		assert.Equal(t, `version "2"`, cases.Summarize("web", hour("8"), hour("10")).Name, old)
+	}
+}
+
+func TestSummaryLeavesOutTheCurrentVersionBesideAnotherCause(t *testing.T) {
+	cases, a := explainExample(t, `Fallback rate --from=8
+0-8.5 200 version=1 topic=a ask reply
+0-8.5 400 version=1 topic=b ask reply
+8.5-10 40 version=2 topic=a ask fallback
+8.5-10 80 version=2 topic=b ask reply`)
+	assert.Equal(t, `topic "a", version "2"`, a.Causes[0].Values.String())
+	assert.Equal(t, `topic "a"`, cases.Summarize("web", hour("8"), hour("10")).Name)
 }
 
 func TestAToolIsListedOnce(t *testing.T) {
