@@ -321,7 +321,7 @@ check-snippets: build ## Run the code in the guide to sending traces with the re
 .PHONY: check-why
 check-why: ## Simulate regressions and check that "bot-exporter why", the notifications and the report find them
 	WHY_RUNS=10 $(GO) test -count=1 -timeout 30m -v -run '^Test(Causes|ReportListsFaults)$$' ./cmd/internal/analysis/why
-	WHY_SEED=31 $(GO) test -count=1 -timeout 30m -v -run '^TestIncidentsGetTheirCauses' ./cmd/internal/analysis/why
+	WHY_SEEDS=31,32,33,34,35,36 $(GO) test -count=1 -timeout 60m -v -run '^TestIncidentsGetTheirCauses' ./cmd/internal/analysis/why
 	FINDINGS_RUNS=300 $(GO) test -count=1 -timeout 30m -v -run '^Test(UneventfulPeriods|FaultsOfSwingingBots|BadWeekends)' ./exporter/report
 
 # The two builds use separate caches and directories, and share only the source.

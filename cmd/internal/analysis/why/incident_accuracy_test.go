@@ -143,16 +143,12 @@ func (a accuracy) plus(want, got string) accuracy {
 	return a
 }
 
-// TestIncidentsGetTheirCausesWhenTheyOpen runs a small sample, or the whole benchmark if WHY_SEED is set. The search was tuned on
-// the seeds below 30.
-func TestIncidentsGetTheirCausesWhenTheyOpen(t *testing.T) {
-	testutil.Slow(t)
-	seed := uint64(number(os.Getenv("WHY_SEED")))
+// scoreSeed adds the answers for one seed to the scores, and returns the number of simulated bots. Seed 0 is a small sample.
+func scoreSeed(t *testing.T, seed uint64, scores map[string]accuracy) int {
 	plans, kpis, strengths := incidentPlans, slices.Sorted(maps.Keys(alertsByKPI)), []float64{0.2, 0.4}
 	if seed == 0 {
 		plans, kpis, strengths = plans[:4], []string{"handover"}, strengths[1:]
 	}
-	scores := map[string]accuracy{}
 	var run uint64
 	for _, plan := range plans {
 		for _, kpi := range kpis {
@@ -166,7 +162,7 @@ func TestIncidentsGetTheirCausesWhenTheyOpen(t *testing.T) {
 						listed = append(listed, cases.publicName(cause.Values))
 					}
 					assert.Contains(t, listed, got, "the command must list the cause of the notification")
-					for _, group := range []string{"all", "KPI " + kpi, "plan " + plan.name} {
+					for _, group := range []string{"all", fmt.Sprint("seed ", seed), "KPI " + kpi, "plan " + plan.name} {
 						scores[group] = scores[group].plus(o.want, got)
 					}
 					const short = "all, from one day of events"
@@ -178,12 +174,24 @@ func TestIncidentsGetTheirCausesWhenTheyOpen(t *testing.T) {
 			}
 		}
 	}
+	return int(run)
+}
+
+// WHY_SEEDS selects the whole benchmark. One seed has too few wrong answers to measure their share, so the seeds are added up.
+// The search was tuned on the seeds below 30.
+func TestIncidentsGetTheirCausesWhenTheyOpen(t *testing.T) {
+	testutil.Slow(t)
+	scores := map[string]accuracy{}
+	runs := 0
+	for seed := range strings.SplitSeq(os.Getenv("WHY_SEEDS"), ",") {
+		runs += scoreSeed(t, uint64(number(seed)), scores)
+	}
 	for _, group := range slices.Sorted(maps.Keys(scores)) {
 		s := scores[group]
 		t.Logf("%s: %d of %d causes named, %d of %d incidents with a wrong cause", group, s.named, s.causes, s.wrong, s.incidents)
 	}
 	all := scores["all"]
-	assert.GreaterOrEqual(t, 3*all.incidents, 2*int(run), "most faults must open an incident")
+	assert.GreaterOrEqual(t, 3*all.incidents, 2*runs, "most faults must open an incident")
 	assert.GreaterOrEqual(t, 100*all.named, 80*all.causes)
 	assert.LessOrEqual(t, 100*all.wrong, 3*all.incidents)
 }
