@@ -115,7 +115,7 @@ race: export SLOW_TESTS := 1
 race: ## Run the tests of concurrent code under the race detector (needs a C compiler)
 	CGO_ENABLED=1 $(GO) test -race -short -p 4 -vet=off -timeout 30m -skip '^TestSettingsChange$$' \
 	  ./exporter/engine ./exporter/testutil/faulttest ./exporter/web/... ./exporter/jetstream/... ./exporter/receive ./exporter/receive/internal/publish \
-	  ./exporter/receive/internal/spanlog ./cmd/internal/cli ./cmd/internal/daemon
+	  ./exporter/receive/internal/spanlog ./cmd/internal/cli ./cmd/internal/daemon ./cmd/internal/causes
 	CGO_ENABLED=1 $(GO) test -race -short -vet=off -timeout 30m ./cmd/bot-exporter ./exporter/storage \
 	  -run '^Test(ServeWithEmbeddedNATS|ServeCountsReceivedEvents|ServeNotifies|ReloadApplies|DemoFills|BackfillBeginsAtZero|WatermarkRoundTrips)'
 
