@@ -1,6 +1,6 @@
 // Package causes runs the analysis of the why command for the exporter's open incidents.
 //
-// The search runs beside counting, and reads the stream through a connection of its own. Its answers are advice: they are not
+// The search runs in the background, and reads the stream through a connection of its own. Its answers are advice: they are not
 // stored, and they never decide whether an alert fires.
 package causes
 
