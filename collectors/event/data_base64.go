@@ -16,7 +16,7 @@ func (d *Decoder) decodeBase64Data() {
 		return
 	}
 	root := r.root
-	r.seen &^= 1 << fData
+	r.seen[fData] = false
 	if data, ok := decodeBase64(encoded.s); !ok || !d.parse(data, dataNames) {
 		r.values[fDataBase64].kind = invalidKind
 	} else {

@@ -1,8 +1,6 @@
 package event
 
 import (
-	"encoding/binary"
-	"math/bits"
 	"slices"
 )
 
@@ -68,7 +66,7 @@ func (d *Decoder) decode(header map[string][]string, payload []byte, e *Event) *
 	case isTick(header, payload):
 		return nil
 	}
-	d.raw.seen = 0
+	d.raw.seen = [len(fields)]bool{}
 	d.raw.unknown = d.raw.unknown[:0]
 	d.raw.slow = false
 	switch d.header.read(header) {
@@ -124,14 +122,13 @@ func (d *Decoder) Shape(dst []byte) []byte {
 	if d.raw.slow {
 		return nil
 	}
-	present := d.raw.seen
-	for rest := present; rest != 0; rest &= rest - 1 {
-		if f := bits.TrailingZeros64(rest); d.raw.values[f].isAbsent() {
-			present &^= 1 << f
+	for f, seen := range &d.raw.seen {
+		if seen && !d.raw.values[f].isAbsent() {
+			dst = append(dst, byte(f))
 		}
 	}
+	dst = append(dst, fUnknown) // separates the known fields from the unknown keys
 	scopes := []*nameTable{attributeNames, dataNames, agentNames}
-	dst = binary.LittleEndian.AppendUint64(dst, present)
 	for _, u := range d.raw.unknown {
 		dst = append(dst, byte(slices.Index(scopes, u.in)))
 		dst = append(dst, u.key...)

@@ -26,8 +26,8 @@ const invalidKind jsontext.Kind = '['
 // validate interprets it, so each rule is implemented once and the order of JSON keys cannot affect
 // the result.
 type rawMessage struct {
-	root   jsontext.Kind // JSON kind of the top-level value
-	seen   uint64        // bitmask of the elements of values that this message set; the others are stale
+	root   jsontext.Kind     // JSON kind of the top-level value
+	seen   [len(fields)]bool // marks the elements of values that this message set; the others are stale
 	values [len(fields)]rawValue
 
 	unknown []unknownKey // keys that match no field
@@ -39,21 +39,21 @@ type unknownKey struct {
 	key string
 }
 
-// This fails to compile if there are more fields than bits in rawMessage.seen.
-const _ = uint(64 - len(fields))
+// This fails to compile if there are more fields than a uint8 can index.
+const _ = uint8(len(fields) - 1)
 
 // put stores the value of field f. It returns false if the field is a duplicate.
 func (r *rawMessage) put(f uint8, v rawValue) bool {
-	if r.seen>>f&1 != 0 {
+	if r.seen[f] {
 		return false
 	}
-	r.seen |= 1 << f
+	r.seen[f] = true
 	r.values[f] = v
 	return true
 }
 
 func (r *rawMessage) get(f uint8) rawValue {
-	if r.seen>>f&1 == 0 {
+	if !r.seen[f] {
 		return rawValue{}
 	}
 	return r.values[f]
