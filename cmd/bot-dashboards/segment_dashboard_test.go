@@ -21,6 +21,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/grafanatest"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/report/promsource"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
@@ -210,7 +211,7 @@ func TestDashboardAndReportRankSegmentsAlike(t *testing.T) {
 	date := scenarioEnd.Format(time.DateOnly)
 	period, err := report.ParsePeriod(date, date, scenarioEnd.Add(oneWeek), time.UTC)
 	require.NoError(t, err)
-	r, err := report.Make(t.Context(), &report.Prometheus{API: api, Writer: promql.Rules()}, report.Options{Period: period})
+	r, err := report.Make(t.Context(), &promsource.Source{API: api, Writer: promql.Rules()}, report.Options{Period: period})
 	require.NoError(t, err)
 	var reported []string
 	for _, row := range r.Tables[slices.IndexFunc(r.Tables, func(t report.Table) bool { return t.WorstFirst })].Rows {

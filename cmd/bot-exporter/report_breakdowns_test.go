@@ -12,6 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/report/promsource"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -70,7 +71,7 @@ func TestReportHasTheSameBreakdownsFromPrometheusAsFromEvents(t *testing.T) {
 
 	api, err := httpclient.Prometheus(server.URL(), "")
 	require.NoError(t, err)
-	source := &report.Prometheus{API: api, Writer: promql.Rules()}
+	source := &promsource.Source{API: api, Writer: promql.Rules()}
 	for _, from := range []string{"2026-03-11", "0001-01-01"} {
 		period, err := report.ParsePeriod(from, "2026-03-11", day.AddDate(0, 1, 0), time.UTC)
 		require.NoError(t, err)

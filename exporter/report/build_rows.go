@@ -78,7 +78,7 @@ func (b *builder) findGroups() []string {
 		return []string{""}
 	}
 	all := map[string]bool{}
-	for _, groups := range b.result.values {
+	for _, groups := range b.result.Values {
 		for group := range groups {
 			all[joinLabels(splitLabels(group, by+1)[:by])] = true
 		}
@@ -190,7 +190,7 @@ func (b *builder) itemRows(row Row, kpi int, groups []string, item string) []Row
 // argument absent is the value of a cell for which nothing was counted, and missing is the signal that
 // the cell lacks, if any.
 func (b *builder) number(c cell, absent float64, missing *collectors.Signal) float64 {
-	v := b.result.values.at(c)
+	v := b.result.Values.at(c)
 	if math.IsNaN(v) {
 		v = absent
 	}

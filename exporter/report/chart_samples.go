@@ -37,13 +37,13 @@ func (b *builder) chartSample(c cell, group string) (s chartSample) {
 	}
 	for i := range b.ChartSpans {
 		c.span = 2*len(b.spans) + i
-		s.cases = append(s.cases, b.result.values.at(c))
+		s.cases = append(s.cases, b.result.Values.at(c))
 	}
 
 	// One chat can have many cases, such as LLM calls. The upper limit is for bots whose calls mostly belong to no chat.
 	c.span = len(b.spans)
 	chats := slices.IndexFunc(b.query.KPIs, func(k collectors.KPI) bool { return k.Name == collectors.Chats.Name })
-	perChat := zeroIfUnknown(b.result.values.at(c) / b.result.values.at(cell{chats, c.span, group}))
+	perChat := zeroIfUnknown(b.result.Values.at(c) / b.result.Values.at(cell{chats, c.span, group}))
 	s.enough = min(math.Round(minChartChats*max(1, perChat)), collectors.MinSampleSize)
 	return s
 }

@@ -38,9 +38,9 @@ func (b *builder) averageDistribution() {
 		if perVote == nil {
 			continue
 		}
-		for group, spans := range b.result.values[b.distribution.firstVotes] {
+		for group, spans := range b.result.Values[b.distribution.firstVotes] {
 			for span := range spans {
-				b.result.put(cell{kpi, span, group}, b.distribution.average(b.result.values, span, group, perVote))
+				b.result.put(cell{kpi, span, group}, b.distribution.average(b.result.Values, span, group, perVote))
 			}
 		}
 	}

@@ -54,6 +54,6 @@ func TestIncompleteDistributionHasNoAverage(t *testing.T) {
 		for kpi, votes := range []float64{2, 2, 2, 2, 2, firstVotes} {
 			result.put(cell{kpi: kpi}, votes)
 		}
-		assert.Equal(t, want, formatPlain(d.average(result.values, 0, "", collectors.AverageCSAT.PerVote)))
+		assert.Equal(t, want, formatPlain(d.average(result.Values, 0, "", collectors.AverageCSAT.PerVote)))
 	}
 }

@@ -58,8 +58,8 @@ type currentSource struct {
 func (s currentSource) Read(_ context.Context, q *Query) (*Result, error) {
 	l := newLedger(s.families, q)
 	totals := l.read(s.now.UnixNano())
-	result := &Result{Pairs: pairsOf(s.families), senders: SendersIn(s.families)}
-	l.senders = result.senders
+	result := &Result{Pairs: pairsOf(s.families), Senders: SendersIn(s.families)}
+	l.senders = result.Senders
 	for kpi := range q.KPIs {
 		l.evaluate(kpi, len(q.Spans)-1, nil, totals, result)
 	}

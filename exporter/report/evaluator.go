@@ -60,7 +60,7 @@ func (e *evaluator) addBadlyRated(p Pair, cameBack bool, at, chats int64) {
 	for i := range e.badlyRated {
 		span := e.q.Summary.Spans[i]
 		switch {
-		case at <= boundaryAt(span.From) || at > boundaryAt(span.To) || !e.q.Filter.matches(p):
+		case at <= boundaryAt(span.From) || at > boundaryAt(span.To) || !e.q.Filter.Matches(p):
 		case cameBack:
 			e.badlyRated[i].CameBack += float64(chats)
 		default:
@@ -75,12 +75,12 @@ func (e *evaluator) evaluate(result *Result) error {
 		return err
 	}
 	for _, l := range e.ledgers {
-		l.senders = result.senders
+		l.senders = result.Senders
 	}
-	result.Summary = result.ofSameInput()
-	result.Tables = result.ofSameInput()
-	result.Events = result.ofSameInput()
-	result.Channels = result.ofSameInput()
+	result.Summary = result.OfSameInput()
+	result.Tables = result.OfSameInput()
+	result.Events = result.OfSameInput()
+	result.Channels = result.OfSameInput()
 	result.Summary.BadlyRated = e.badlyRated
 	for i, to := range []*Result{result, result.Summary, result.Tables, result.Events, result.Channels} {
 		e.ledgers[i].evaluateAll(to)

@@ -39,7 +39,7 @@ type Events struct {
 }
 
 // ErrNoEvents is the error that Make returns if an Events source is empty.
-var ErrNoEvents = noDataf("cannot create a report, because there are no events")
+var ErrNoEvents = NoDataf("cannot create a report, because there are no events")
 
 // seriesPerSegment is the share of limits.series that a replay allows for each segment. A segment needs about ten series,
 // so the segments of one bot and channel cannot use up that limit.
@@ -95,7 +95,7 @@ type replay struct {
 
 // start is called before the first message is applied, which is when the start of the data becomes known.
 func (r *replay) start(first int64) {
-	r.q.adaptTo(Capabilities{
+	r.q.AdaptTo(Capabilities{
 		Coverage:    []timetext.TimeRange{{From: time.Unix(0, first), To: time.Unix(0, math.MaxInt64)}},
 		CountsUsers: r.q.Period.From.Location().String() == r.Config.Session.Location.String(),
 	})
@@ -123,7 +123,7 @@ func (r *replay) observe(f *session.Fact) {
 		r.first = min(r.first, f.At)
 	}
 	if f.Kind == event.Custom && f.Key == collectors.ReleaseEvent {
-		r.result.addRelease(r.q, f.Bot, time.Unix(0, f.At))
+		r.result.AddRelease(r.q, f.Bot, time.Unix(0, f.At))
 	}
 	if !r.FromFile && r.ChatLog == nil {
 		r.result.stalls.Observe(f)
@@ -171,9 +171,9 @@ func (e *Events) describeInput(set *collectors.Set, until time.Time, result *Res
 		}
 	}
 	result.Pairs = pairsOf(set.Families())
-	result.senders = SendersIn(set.Families())
+	result.Senders = SendersIn(set.Families())
 	if e.ChatLog != nil {
-		result.senders.IgnoreColumns()
+		result.Senders.IgnoreColumns()
 	}
 	if e.FromFile || e.ChatLog != nil {
 		result.file = e.describeFile(set, result.Pairs)
@@ -182,7 +182,7 @@ func (e *Events) describeInput(set *collectors.Set, until time.Time, result *Res
 		result.expired = newExpiry(result.Coverage[0].From, &e.Config.Session)
 		if e.KnownSenders != nil {
 			known := e.KnownSenders()
-			result.senders.Add(known)
+			result.Senders.Add(known)
 			result.expired.hidesSenders = known == nil
 		}
 	}

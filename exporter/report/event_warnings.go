@@ -33,7 +33,7 @@ func (r *Report) eventCount(kpi int) float64 {
 	if r.result.Events == nil {
 		return 0
 	}
-	return zeroIfUnknown(r.result.Events.values.at(cell{kpi: kpi}))
+	return zeroIfUnknown(r.result.Events.Values.at(cell{kpi: kpi}))
 }
 
 // rejectedEventsNote warns about the events that an exporter has rejected. For a replay, Events.Notes has such a warning,

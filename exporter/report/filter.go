@@ -13,7 +13,8 @@ import (
 // any channel if Channel is empty.
 type Pair struct{ Bot, Channel string }
 
-func (f Pair) matches(p Pair) bool {
+// Matches reports whether the filter selects a bot and channel.
+func (f Pair) Matches(p Pair) bool {
 	botMatches := f.Bot == "" || f.Bot == p.Bot
 	channelMatches := f.Channel == "" || f.Channel == p.Channel
 	return botMatches && channelMatches
@@ -67,18 +68,18 @@ func (f Pair) describe() string {
 	return strings.Join(parts, " on ")
 }
 
-// check returns an error that lists the alternatives if the filter matches none of the pairs.
-func (f Pair) check(pairs []Pair) error {
-	if f == (Pair{}) || slices.ContainsFunc(pairs, f.matches) {
+// Check returns an error that lists the alternatives if the filter matches none of the pairs.
+func (f Pair) Check(pairs []Pair) error {
+	if f == (Pair{}) || slices.ContainsFunc(pairs, f.Matches) {
 		return nil
 	}
 	if len(pairs) == 0 {
-		return noDataf("no data for %s or for any other bot; choose another period with --from and --to", f.describe())
+		return NoDataf("no data for %s or for any other bot; choose another period with --from and --to", f.describe())
 	}
 	var bots, channels []string
 	for _, p := range pairs {
 		bots = append(bots, strconv.Quote(p.Bot))
-		if (Pair{Bot: f.Bot}).matches(p) {
+		if (Pair{Bot: f.Bot}).Matches(p) {
 			channels = append(channels, strconv.Quote(p.Channel))
 		}
 	}
@@ -89,5 +90,5 @@ func (f Pair) check(pairs []Pair) error {
 		names = bots
 	}
 	slices.Sort(names)
-	return noDataf("no data for %s; set %s to one of these values: %s", f.describe(), flag, strings.Join(slices.Compact(names), ", "))
+	return NoDataf("no data for %s; set %s to one of these values: %s", f.describe(), flag, strings.Join(slices.Compact(names), ", "))
 }

@@ -5,11 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 func filterPeriod() Period {
@@ -22,7 +20,7 @@ func TestFilterGivesTheReportOfTheMatchingEvents(t *testing.T) {
 		o := Options{Period: filterPeriod(), By: []string{"channel"}, Value: ChatValue{4, "EUR"}}
 		// Test events are ignored, but they advance the clock as the other bots' events do.
 		want, err := Make(t.Context(), simulated(3, shortOr(4.0, 20), func(e *event.Event) {
-			if !filter.matches(Pair{e.Bot, e.Channel}) {
+			if !filter.Matches(Pair{e.Bot, e.Channel}) {
 				e.Env = "test"
 			}
 		}), o)
@@ -47,30 +45,6 @@ func TestFilterWithoutMatchListsTheAlternatives(t *testing.T) {
 }
 
 func TestFilterWithoutAnyDataSuggestsAnotherPeriod(t *testing.T) {
-	require.EqualError(t, Pair{Bot: "shop"}.check(nil),
+	require.EqualError(t, Pair{Bot: "shop"}.Check(nil),
 		`no data for bot "shop" or for any other bot; choose another period with --from and --to`)
-}
-
-func TestFilterAppliesToPrometheusAndItsAlerts(t *testing.T) {
-	p := filterPeriod()
-	server := &fakePrometheus{numbers: map[string]model.Vector{}, scraped: []timetext.TimeRange{{From: p.From.AddDate(0, 0, -2), To: p.To}}}
-	events := func() Source { return recordingSource{metricsOnly{simulated(3, shortOr(4.0, 20), nil)}, server} }
-	_, err := Make(t.Context(), events(), Options{Period: p, By: []string{"bot", "channel"}})
-	require.NoError(t, err)
-	want, err := Make(t.Context(), events(), Options{Period: p, Bot: "shop"})
-	require.NoError(t, err)
-	query, _ := fakeWriter("").Alerts(p.Length(), false)
-	server.alerts = map[string]model.Vector{query: {
-		sample(900, "alertname", "BotExporterDown"), sample(600, "alertname", "BotCSATLow", "bot", "bank"),
-		sample(300, "alertname", "BotCSATLow", "bot", "shop"),
-	}}
-	source := &Prometheus{server, fakeWriter("single"), mergingWriter}
-
-	got, err := Make(t.Context(), source, Options{Period: p, Bot: "shop"})
-	require.NoError(t, err)
-	require.Equal(t, render(t, want.CSV), render(t, got.CSV))
-	require.Equal(t, []Alert{{Name: "BotExporterDown", Seconds: 900}, {Name: "BotCSATLow", Bot: "shop", Seconds: 300}}, got.result.Alerts)
-
-	_, err = Make(t.Context(), source, Options{Period: p, Bot: "shp"})
-	require.ErrorContains(t, err, `set --bot to one of these values: "bank", "shop"`)
 }

@@ -201,3 +201,7 @@ func (r *Report) notes() (list []string) {
 	}
 	return list
 }
+
+// MergeNotes says which Prometheus targets the report has merged. CSV and JSON have no place for these notes, so the
+// caller must show them.
+func (r *Report) MergeNotes() []string { return r.result.MergeNotes }

@@ -37,18 +37,4 @@ func exportedRows(r *Report) []Row { return slices.Concat(slices.Collect(r.expor
 
 func setExportedRows(r *Report, rows []Row) { r.exportedRows = slices.Values([][]Row{rows}) }
 
-func knownCells(result *Result) map[cell]float64 {
-	cells := map[cell]float64{}
-	for kpi, groups := range result.values {
-		for group, values := range groups {
-			for span, v := range values {
-				if isKnown(v) {
-					cells[cell{kpi, span, group}] = v
-				}
-			}
-		}
-	}
-	return cells
-}
-
 func warningText(r *Report) string { return strings.Join(r.Warnings, " ") }

@@ -33,7 +33,7 @@ func (h *HistorySource) Read(ctx context.Context, q *Query) (*Result, error) {
 	if len(files) == 0 {
 		return nil, ErrNoEvents
 	}
-	q.adaptTo(Capabilities{Coverage: coverageOf(files), Resolution: history.Resolution, CountsUsers: true})
+	q.AdaptTo(Capabilities{Coverage: coverageOf(files), Resolution: history.Resolution, CountsUsers: true})
 	r := newHistoryReader(h, q)
 	r.start = files[0].From
 	// Later days can still have visits and ratings that belong to the period. The newest day has all bots and channels.

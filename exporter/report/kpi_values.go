@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
 // kpiValues holds the values that answer a Query, by the index of the KPI and then by its label values.
@@ -38,18 +40,18 @@ func (result *Result) put(c cell, v float64) {
 	if math.IsNaN(v) {
 		return
 	}
-	if result.values == nil {
-		result.values = kpiValues{}
+	if result.Values == nil {
+		result.Values = kpiValues{}
 	}
-	if result.values[c.kpi] == nil {
-		result.values[c.kpi] = map[string]spanValues{}
+	if result.Values[c.kpi] == nil {
+		result.Values[c.kpi] = map[string]spanValues{}
 	}
-	values := result.values[c.kpi][c.group]
+	values := result.Values[c.kpi][c.group]
 	for len(values) <= c.span {
 		values = append(values, math.NaN())
 	}
 	values[c.span] = v
-	result.values[c.kpi][c.group] = values
+	result.Values[c.kpi][c.group] = values
 }
 
 // joinLabels encodes label values as one map key. NUL is a safe separator because label values
@@ -61,4 +63,30 @@ func splitLabels(group string, n int) []string {
 		return nil
 	}
 	return strings.Split(group, "\x00")
+}
+
+// CopyTableValues answers q.Tables from the values of q, and reports whether q has them all, as a detailed report without
+// groups does.
+func (result *Result) CopyTableValues(q *Query) bool {
+	if len(q.By) > 0 || len(q.tableSpans()) != 2 {
+		return false
+	}
+	values := kpiValues{}
+	for column := range q.Tables.KPIs {
+		kpi := slices.IndexFunc(q.KPIs, func(k collectors.KPI) bool { return k.Name == q.Tables.KPIs[column].Name })
+		if kpi < 0 {
+			return false
+		}
+		values[column] = map[string]spanValues{}
+		for group, spans := range result.Values[kpi] {
+			values[column][group] = spanValues{spans.at(1), spans.at(0)} // q starts with the previous period
+		}
+	}
+	result.Tables.Values = values
+	return true
+}
+
+// Put sets the value of a KPI for a span and for the values of the labels that [Query.Labels] returns.
+func (result *Result) Put(kpi, span int, labels []string, v float64) {
+	result.put(cell{kpi, span, joinLabels(labels)}, v)
 }

@@ -42,7 +42,7 @@ func newLedger(families []metric.Family, q *Query) *ledger {
 		for side, c := range []collectors.Count{k.Numerator, k.Denominator} {
 			for _, s := range c.Series {
 				l.parts[i][side] = append(l.parts[i][side], len(l.terms))
-				t := newTerm(s, q.labels(k), q.UserWindow)
+				t := newTerm(s, q.Labels(k), q.UserWindow)
 				t.isList = !hasChartValues(k)
 				t.requires = k.Requires
 				l.terms = append(l.terms, t)
@@ -106,7 +106,7 @@ func (l *ledger) readBefore(boundary int64) snapshot {
 	}
 	_, withLists := slices.BinarySearch(l.listBoundaries, boundary)
 	s := l.readTerms(max(l.clock(), boundary-1), withLists)
-	l.err = l.q.checkSize(func(kpi int) int { return len(l.terms[l.leadingTerm(kpi)].groups) })
+	l.err = l.q.CheckSize(func(kpi int) int { return len(l.terms[l.leadingTerm(kpi)].groups) })
 	return s
 }
 
@@ -142,7 +142,7 @@ func (l *ledger) at(t time.Time) snapshot {
 // evaluateAll computes every KPI for every time span and stores the values in the given Result.
 func (l *ledger) evaluateAll(result *Result) {
 	for kpi := range l.q.KPIs {
-		for i, s := range l.q.spansOf(&l.q.KPIs[kpi]) {
+		for i, s := range l.q.SpansOf(&l.q.KPIs[kpi]) {
 			isInGap := result.fromHistory && !result.hasData(s) // such a span has no values, rather than 0
 			if s.From.Before(s.To) && !isInGap {
 				l.evaluate(kpi, i, l.at(s.From), l.at(s.To), result)

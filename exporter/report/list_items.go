@@ -25,8 +25,8 @@ func (b *builder) items(kpi int) []item {
 	k := &b.query.KPIs[kpi]
 	by := len(b.query.By)
 	all := map[string]*item{}
-	for _, group := range b.result.values.groups(kpi) {
-		numbers := b.result.values[kpi][group]
+	for _, group := range b.result.Values.groups(kpi) {
+		numbers := b.result.Values[kpi][group]
 		numbers = numbers[:min(len(numbers), 2*len(b.spans))] // without the chart
 		if !slices.ContainsFunc(numbers, isKnown) {
 			continue

@@ -70,17 +70,17 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 		if b.result, err = source.Read(ctx, &b.query); err != nil {
 			return nil, err
 		}
-		end, early := b.query.earlyEnd(b.result)
+		end, early := b.query.EarlyEnd(b.result)
 		if !early {
 			break
 		}
 		p.options.Period.To = end.In(o.Period.To.Location())
 		b.truncated = true
 	}
-	if err := b.result.checkCoverage(b.Period.TimeRange); err != nil {
+	if err := b.result.CheckCoverage(b.Period.TimeRange); err != nil {
 		return nil, err
 	}
-	if err := b.filter.check(b.result.Pairs); err != nil {
+	if err := b.filter.Check(b.result.Pairs); err != nil {
 		return nil, err
 	}
 	p.perBot.result = b.result.Summary
@@ -90,7 +90,7 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 		b.bots = p.perBot.groups
 	}
 	if !o.Detailed {
-		b.result.firing = nil // only detailed reports show when each alert started
+		b.result.Firing = nil // only detailed reports show when each alert started
 	}
 	b.averageDistribution()
 	b.addModules(b.catalog, p.columns, p.periodUsers)
@@ -173,7 +173,7 @@ func (p *plan) build(source Capabilities) {
 	b.query.Summary = &p.perBot.query
 	b.query.Events = eventsQuery(b.query.Period)
 	b.query.Channels = p.channelQuery(o)
-	b.query.adapt = p.build
+	b.query.Adapt = p.build
 }
 
 // buildSummaryQueries requests the KPIs of each bot over time, even for a report without charts.

@@ -167,7 +167,7 @@ func (r *Report) totals(k collectors.KPI) map[string]periodValues {
 		return nil
 	}
 	sums := map[string]periodValues{}
-	values := r.result.Summary.values
+	values := r.result.Summary.Values
 	kpi := r.perBot[i].index
 	for _, group := range values.groups(kpi) {
 		item := k.ItemName(splitLabels(group, 1+len(k.GroupBy))[1:])

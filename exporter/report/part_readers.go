@@ -1,7 +1,6 @@
 package report
 
 import (
-	"context"
 	"slices"
 	"strings"
 
@@ -47,23 +46,23 @@ func (l *ledger) readParts(kpi int, bot string, span timetext.TimeRange) (map[st
 	return parts, nil
 }
 
-// partReader returns a reader that queries Prometheus on demand, so that a report without findings needs no further queries.
-func (p *Prometheus) partReader(ctx context.Context, plan mergePlan, kpis []collectors.KPI, of *Result) partReader {
-	return func(kpi int, bot string, span timetext.TimeRange) (map[string]observation, error) {
+// ReadPartsOnDemand answers Query.Parts by calling read for each finding, so that a report without findings needs no further queries.
+func (result *Result) ReadPartsOnDemand(kpis []collectors.KPI, read func(*Query, *Result) error) {
+	result.parts = func(kpi int, bot string, span timetext.TimeRange) (map[string]observation, error) {
 		k := Pair{Bot: bot}.restrict(kpis[kpi])
 		q := &Query{KPIs: []collectors.KPI{k}, Spans: []timetext.TimeRange{span}}
 		if hasSampleSize(&k) {
 			q.KPIs = append(q.KPIs, sampleSizeOf(&k))
 		}
-		result := of.ofSameInput()
-		if err := p.queryAll(ctx, plan, q, result); err != nil {
+		answer := result.OfSameInput()
+		if err := read(q, answer); err != nil {
 			return nil, err
 		}
 		parts := map[string]observation{}
-		for labels, values := range result.values[0] {
+		for labels, values := range answer.Values[0] {
 			o := observation{sum: values[0]}
 			if hasSampleSize(&k) {
-				o.cases = zeroIfUnknown(result.values.at(cell{kpi: 1, group: labels}))
+				o.cases = zeroIfUnknown(answer.Values.at(cell{kpi: 1, group: labels}))
 				o.sum = zeroIfUnknown(o.sum * o.cases)
 			}
 			parts[labels] = o

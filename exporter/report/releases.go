@@ -20,8 +20,8 @@ type Release struct {
 // releaseLead is how long before the first step of an incident a release can be, and still be named with it.
 const releaseLead = 24 * time.Hour
 
-// releaseSpan returns the time whose releases a report needs. An incident can begin in the first step of the period.
-func (q *Query) releaseSpan() timetext.TimeRange {
+// ReleaseSpan returns the time whose releases a report needs. An incident can begin in the first step of the period.
+func (q *Query) ReleaseSpan() timetext.TimeRange {
 	return timetext.TimeRange{From: q.Period.From.Add(-releaseLead), To: q.Period.To}
 }
 
@@ -33,11 +33,11 @@ func releaseCount(catalog []*collectors.Module) (c collectors.Count) {
 	return c
 }
 
-// addRelease records a release if q asks for it. It ignores the filter's channel, because a release
+// AddRelease records a release if q asks for it. It ignores the filter's channel, because a release
 // affects all channels of a bot.
-func (result *Result) addRelease(q *Query, bot string, at time.Time) {
+func (result *Result) AddRelease(q *Query, bot string, at time.Time) {
 	botMatches := q.Filter.Bot == "" || q.Filter.Bot == bot
-	span := q.releaseSpan()
+	span := q.ReleaseSpan()
 	inSpan := !at.Before(span.From) && at.Before(span.To)
 	if len(q.Releases.Series) == 0 || !botMatches || !inSpan {
 		return

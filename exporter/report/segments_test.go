@@ -9,12 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // segmentChats adds chats of the shop bot to a segment. The first ones are escalated, and the others are contained.
@@ -176,14 +174,6 @@ func TestSegmentNamesStayText(t *testing.T) {
 	require.Contains(t, page, long)
 	require.Contains(t, render(t, r.Table), "  "+strings.Repeat("é", 59)+"…  ")
 	require.Contains(t, render(t, r.CSV), `"Segments, Containment rate: <img src=x>;'=1+1"`)
-}
-
-func TestPrometheusAndEventsGiveSameSegmentsAsText(t *testing.T) {
-	server := &fakePrometheus{numbers: map[string]model.Vector{}, scraped: []timetext.TimeRange{parsePeriod(t, "2026-03-20", "2026-03-25").TimeRange}}
-	want := makeReport(t, recordingSource{simulated(6, 5, nil), server}, "2026-03-23", "2026-03-24", "UTC")
-	have := makeReport(t, &Prometheus{server, fakeWriter("single"), mergingWriter}, "2026-03-23", "2026-03-24", "UTC")
-	require.Len(t, tableLines(want, "Segments"), 1+5)
-	require.Equal(t, tableLines(want, "Segments"), tableLines(have, "Segments"))
 }
 
 func TestListOfRatiosIsNotTestedForChanges(t *testing.T) {

@@ -29,9 +29,9 @@ func memoryLimit() int64 {
 	return max(limit, defaultMemoryLimit)
 }
 
-// checkSize returns an error if the report is too large. The function groups returns the number of label combinations that
+// CheckSize returns an error if the report is too large. The function groups returns the number of label combinations that
 // a KPI is known to have so far.
-func (q *Query) checkSize(groups func(kpi int) int) error {
+func (q *Query) CheckSize(groups func(kpi int) int) error {
 	spans := len(q.tableSpans()) / 2 // without the previous period
 	if spans <= alwaysAllowedSpans {
 		return nil

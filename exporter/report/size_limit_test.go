@@ -78,7 +78,7 @@ func TestTooLargeReportIsRefusedBeforeAllDataIsRead(t *testing.T) {
 func TestAMonthIsNeverTooLarge(t *testing.T) {
 	for days, want := range map[int]error{31: nil, 32: ErrTooLarge} {
 		q := &Query{KPIs: []collectors.KPI{collectors.Chats}, Spans: make([]timetext.TimeRange, 2*days)}
-		require.ErrorIs(t, q.checkSize(func(int) int { return 1_000_000 }), want, "%d days", days)
+		require.ErrorIs(t, q.CheckSize(func(int) int { return 1_000_000 }), want, "%d days", days)
 	}
 }
 
@@ -88,8 +88,8 @@ func TestGOMEMLIMITOnlyRaisesTheSizeLimit(t *testing.T) {
 	q := &Query{KPIs: []collectors.KPI{collectors.Chats}, Spans: make([]timetext.TimeRange, 2*days)}
 	for limit, largest := range map[int64]int{math.MaxInt64: 1191, 920 << 20: 1191, 4 << 30: 4766} {
 		debug.SetMemoryLimit(limit)
-		require.NoError(t, q.checkSize(func(int) int { return largest }), limit)
-		require.ErrorContains(t, q.checkSize(func(int) int { return largest + 1 }), "set GOMEMLIMIT higher", limit)
+		require.NoError(t, q.CheckSize(func(int) int { return largest }), limit)
+		require.ErrorContains(t, q.CheckSize(func(int) int { return largest + 1 }), "set GOMEMLIMIT higher", limit)
 	}
 }
 

@@ -37,7 +37,7 @@ type Query struct {
 	Releases   collectors.Count // counts releases; if it is not empty, the source should set Result.Releases
 	BadlyRated bool             // whether the source should set Result.BadlyRated, if it can
 
-	adapt func(Capabilities) // see adaptTo
+	Adapt func(Capabilities) // see AdaptTo
 }
 
 // Capabilities describes what a Source can provide.
@@ -50,11 +50,11 @@ type Capabilities struct {
 	CountsUsers bool
 }
 
-// adaptTo changes the spans and the KPIs of the query to suit a source. The source calls it as soon as it knows
+// AdaptTo changes the spans and the KPIs of the query to suit a source. The source calls it as soon as it knows
 // where its data starts, because not every source can be read twice.
-func (q *Query) adaptTo(source Capabilities) {
-	if q.adapt != nil {
-		q.adapt(source)
+func (q *Query) AdaptTo(source Capabilities) {
+	if q.Adapt != nil {
+		q.Adapt(source)
 	}
 }
 
@@ -66,8 +66,8 @@ func (q *Query) windowSuffix(k *collectors.KPI) string {
 	return " (last " + q.UserWindow + ")"
 }
 
-// spansOf returns the time spans for which k is requested.
-func (q *Query) spansOf(k *collectors.KPI) []timetext.TimeRange {
+// SpansOf returns the time spans for which k is requested.
+func (q *Query) SpansOf(k *collectors.KPI) []timetext.TimeRange {
 	if hasChartValues(k) {
 		return q.Spans
 	}
@@ -81,8 +81,8 @@ func hasChartValues(k *collectors.KPI) bool { return len(k.GroupBy) == 0 || k.No
 // tableSpans returns the time spans that are not only for charts.
 func (q *Query) tableSpans() []timetext.TimeRange { return q.Spans[:len(q.Spans)-q.ChartSpans] }
 
-// labels returns the labels by which k is grouped.
-func (q *Query) labels(k *collectors.KPI) []metric.Label {
+// Labels returns the labels by which k is grouped.
+func (q *Query) Labels(k *collectors.KPI) []metric.Label {
 	return append(q.By[:len(q.By):len(q.By)], k.GroupBy...)
 }
 
@@ -104,27 +104,28 @@ type Result struct {
 	BadlyRated []BadlyRated
 	// Pairs has the bots and channels that have data, regardless of Query.Filter; may be nil without a filter.
 	Pairs           []Pair
-	mergeNotes      []string                         // say which Prometheus targets were merged
+	MergeNotes      []string                         // say which Prometheus targets were merged
 	About, Warnings []string                         // a description of the input and the warnings about it, as plain text
-	traces          []tracesummary.Report            // see Events.Traces
-	senders         collectors.Senders               // of the trackedSignals, regardless of Query.Filter
-	file            *fileInput                       // nil unless the events come from a file
-	expired         *expiry                          // nil unless the events come from a stream that has lost its oldest events
-	fromHistory     bool                             // the source is a HistorySource, in which the data of a gap in Coverage is lost
-	stalls          history.Stalls                   // the times at which events were not counted, because the NATS clock had been ahead
-	userRetention   time.Duration                    // how long inactive users are remembered; 0 if unknown
-	usersForgotten  time.Time                        // when the exporter last forgot its users; zero if that is unknown
-	otherZoneUntil  time.Time                        // the end of the last day that was recorded in another time zone; zero if none was
-	windows         recordedWindows                  // nil unless the source is a HistorySource
-	firing          map[alertID][]timetext.TimeRange // when each of the Alerts fired
-	parts           partReader                       // nil if the source cannot answer Query.Parts
-	values          kpiValues
+	Senders         collectors.Senders               // of the TrackedSignals, regardless of Query.Filter
+	Firing          map[AlertID][]timetext.TimeRange // when each of the Alerts fired
+	Values          kpiValues
+
+	traces         []tracesummary.Report // see Events.Traces
+	file           *fileInput            // nil unless the events come from a file
+	expired        *expiry               // nil unless the events come from a stream that has lost its oldest events
+	fromHistory    bool                  // the source is a HistorySource, in which the data of a gap in Coverage is lost
+	stalls         history.Stalls        // the times at which events were not counted, because the NATS clock had been ahead
+	userRetention  time.Duration         // how long inactive users are remembered; 0 if unknown
+	usersForgotten time.Time             // when the exporter last forgot its users; zero if that is unknown
+	otherZoneUntil time.Time             // the end of the last day that was recorded in another time zone; zero if none was
+	windows        recordedWindows       // nil unless the source is a HistorySource
+	parts          partReader            // nil if the source cannot answer Query.Parts
 }
 
-// ofSameInput returns a Result without values that describes the same input.
-func (result *Result) ofSameInput() *Result {
+// OfSameInput returns a Result without values that describes the same input.
+func (result *Result) OfSameInput() *Result {
 	return &Result{
-		Coverage: result.Coverage, Pairs: result.Pairs, file: result.file, senders: result.senders,
+		Coverage: result.Coverage, Pairs: result.Pairs, file: result.file, Senders: result.Senders,
 		expired: result.expired, fromHistory: result.fromHistory, windows: result.windows,
 	}
 }
@@ -137,18 +138,19 @@ type missingDataError struct{ error }
 
 func (missingDataError) Is(target error) bool { return target == ErrNoData }
 
-func noDataf(format string, args ...any) error { return missingDataError{fmt.Errorf(format, args...)} }
+// NoDataf formats an error that matches ErrNoData.
+func NoDataf(format string, args ...any) error { return missingDataError{fmt.Errorf(format, args...)} }
 
 // NoDataError is the error that Make returns if the source has data, but none in the period.
 type NoDataError struct {
 	Period    timetext.TimeRange // the period of the report
 	Available timetext.TimeRange // a time range that has data, in the time zone of the period
-	message   string             // replaces the default error text
+	Message   string             // replaces the default error text
 }
 
 func (e *NoDataError) Error() string {
-	if e.message != "" {
-		return e.message
+	if e.Message != "" {
+		return e.Message
 	}
 	return fmt.Sprintf("no data %s: the available data is %s; try --from=%s --to=%s", e.Period, e.Available,
 		e.Available.From.Format(time.DateOnly), e.Available.To.Format(time.DateOnly))
@@ -157,8 +159,8 @@ func (e *NoDataError) Error() string {
 // Is makes the error match ErrNoData.
 func (*NoDataError) Is(target error) bool { return target == ErrNoData }
 
-// checkCoverage returns a NoDataError if s lies entirely outside the range of the data.
-func (result *Result) checkCoverage(s timetext.TimeRange) error {
+// CheckCoverage returns a NoDataError if s lies entirely outside the range of the data.
+func (result *Result) CheckCoverage(s timetext.TimeRange) error {
 	if len(result.Coverage) == 0 {
 		return nil
 	}
@@ -222,11 +224,11 @@ func (result *Result) hasData(s timetext.TimeRange) bool {
 	return slices.ContainsFunc(result.Coverage, func(c timetext.TimeRange) bool { return c.From.Before(s.To) && c.To.After(s.From) })
 }
 
-// earlyEnd returns the time at which the data ends, and reports whether the report's period should
+// EarlyEnd returns the time at which the data ends, and reports whether the report's period should
 // be shortened to end there. That requires the data to end well before the period does, and a
 // source that can be read again. When replaying events, the previous period must also have data to
 // compare with.
-func (q *Query) earlyEnd(result *Result) (at time.Time, early bool) {
+func (q *Query) EarlyEnd(result *Result) (at time.Time, early bool) {
 	if len(result.Coverage) == 0 || result.SinglePass {
 		return at, false
 	}

@@ -18,8 +18,8 @@ type Alert struct {
 	Times, Seconds float64
 }
 
-// alertID identifies an Alert.
-type alertID struct{ name, bot string }
+// AlertID identifies an Alert.
+type AlertID struct{ Name, Bot string }
 
 // alertTitles overrides the display names of some alerts. The names of all other alerts are split
 // into words with wordBoundary, so that BotCSATLow becomes "CSAT Low".
@@ -32,7 +32,7 @@ var (
 func (r *Report) alerts() Table {
 	t := Table{Title: "Alerts", fixedOrder: true}
 	t.Columns = []TableColumn{{Name: "Name", IsText: true}, {Name: "Times fired"}, {Name: "Total duration"}}
-	if len(r.result.firing) > 0 {
+	if len(r.result.Firing) > 0 {
 		t.Columns = append(t.Columns, TableColumn{Name: "Started", IsText: true})
 	}
 	for _, a := range r.result.Alerts[:min(len(r.result.Alerts), maxSummaryItems)] {
@@ -45,8 +45,8 @@ func (r *Report) alerts() Table {
 		times := max(1, a.Times)
 		duration := model.Duration(a.Seconds * float64(time.Second))
 		cells := []Cell{textCell(name), {formatInteger(times), times}, {duration.String(), a.Seconds}}
-		if len(r.result.firing) > 0 {
-			cells = append(cells, textCell(startTimes(r.result.firing[alertID{a.Name, a.Bot}])))
+		if len(r.result.Firing) > 0 {
+			cells = append(cells, textCell(startTimes(r.result.Firing[AlertID{a.Name, a.Bot}])))
 		}
 		t.Rows = append(t.Rows, cells)
 	}

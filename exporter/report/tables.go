@@ -92,7 +92,7 @@ func (b *builder) buildTableQuery(o Options, catalog []*collectors.Module) {
 func (b *builder) tables(catalog []*collectors.Module) (list []Table, heatmap *[7][24]float64) {
 	groups := make([][]string, len(b.query.KPIs))
 	for kpi := range groups {
-		groups[kpi] = b.result.values.groups(kpi)
+		groups[kpi] = b.result.Values.groups(kpi)
 	}
 	kpi := 0
 	for _, module := range catalog {

@@ -7,11 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // parsePeriod returns a period in UTC that is parsed on 1 December 2026.
@@ -151,16 +149,6 @@ func TestReleasesOfThePeriodAreListedOnce(t *testing.T) {
 		r := l.report(t, func(_ *Events, o *Options) { *o = Options{Period: PeriodOf(next, next, time.UTC), Bot: bot}.Charted() })
 		require.Equal(t, want, r.Releases)
 	}
-}
-
-func TestPrometheusAndEventsGiveSameTables(t *testing.T) {
-	o := Options{Period: parsePeriod(t, "2026-03-23", "2026-03-24")}
-	server := &fakePrometheus{numbers: map[string]model.Vector{}, scraped: []timetext.TimeRange{parsePeriod(t, "2026-03-20", "2026-03-25").TimeRange}}
-	want := makeCharted(t, recordingSource{simulated(6, 5, nil), server}, o)
-	have := makeCharted(t, &Prometheus{server, fakeWriter("single"), mergingWriter}, o)
-	require.Equal(t, fmt.Sprint(want.Tables), fmt.Sprint(have.Tables))
-	require.Equal(t, want.Heatmap, have.Heatmap)
-	requireSameText(t, render(t, want.CSV), render(t, have.CSV), "the CSV")
 }
 
 // Each of 14 days has 100 chats with one LLM call, of which 10 fail. On one day, 40 fail, and the other

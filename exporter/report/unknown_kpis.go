@@ -79,7 +79,7 @@ func (r *Report) lacks(s *collectors.Signal, within Pair) bool {
 	}
 	in := r.result.file
 	return in != nil && !slices.ContainsFunc(r.result.Pairs, func(p Pair) bool {
-		return r.filter.matches(p) && within.matches(p) && !slices.Contains(in.missing[p.Bot], s.Name)
+		return r.filter.Matches(p) && within.Matches(p) && !slices.Contains(in.missing[p.Bot], s.Name)
 	})
 }
 
@@ -104,7 +104,7 @@ func (r *Report) hides(a collectors.Aspect, within Pair) bool {
 	if in := r.result.file; in != nil {
 		return !slices.ContainsFunc(in.signals, func(s collectors.Signal) bool { return s.Reveals == a && !r.lacks(&s, within) })
 	}
-	handovers := r.result.senders[handoverSignal()]
+	handovers := r.result.Senders[handoverSignal()]
 	if a != collectors.AspectHandover || handovers == nil {
 		return false
 	}
@@ -136,10 +136,10 @@ func (r *Report) excludedBots(k *collectors.KPI, within Pair) (bots []string, si
 	}
 	hasSender := false
 	for _, p := range r.result.Pairs {
-		if !r.filter.matches(p) || !within.matches(p) {
+		if !r.filter.Matches(p) || !within.Matches(p) {
 			continue
 		}
-		if s := r.result.senders.Lacks(p.Bot, k.Requires); s != nil {
+		if s := r.result.Senders.Lacks(p.Bot, k.Requires); s != nil {
 			bots = appendNew(bots, p.Bot)
 			signals = append(signals, s)
 		} else {

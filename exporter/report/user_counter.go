@@ -99,7 +99,7 @@ func (c *userCounter) evaluate(q *Query, result *Result) {
 	families, values := c.gauges()
 	cohorts := c.groupsByCohort()
 	l := newLedger(families, q)
-	l.senders = result.senders
+	l.senders = result.Senders
 	for i, s := range q.Spans {
 		span := c.spans[spanKey(s)]
 		if span == nil || !result.hasData(s) {
@@ -115,7 +115,7 @@ func (c *userCounter) evaluate(q *Query, result *Result) {
 		}
 		users := l.readTerms(0, i < len(q.tableSpans()))
 		for kpi := range q.KPIs {
-			if k := &q.KPIs[kpi]; k.Windowed() && !isRolling(k) && i < len(q.spansOf(k)) {
+			if k := &q.KPIs[kpi]; k.Windowed() && !isRolling(k) && i < len(q.SpansOf(k)) {
 				l.evaluate(kpi, i, nil, users, result)
 			}
 		}

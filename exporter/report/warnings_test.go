@@ -99,7 +99,7 @@ func TestGapIsDescribedForEachSource(t *testing.T) {
 func TestNestedResultsDescribeTheSameInput(t *testing.T) {
 	result := &Result{Coverage: decemberRanges(1, 2), Pairs: []Pair{{"shop", "web"}}, file: &fileInput{}, expired: &expiry{},
 		fromHistory: true, windows: recordedWindows{{}}}
-	require.Equal(t, result, result.ofSameInput())
+	require.Equal(t, result, result.OfSameInput())
 }
 
 func TestPeriodBeyondTheUserRetentionIsNoted(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/report/promsource"
 	"github.com/bot-exporter/bot-exporter/exporter/web/reportpage"
 )
 
@@ -30,7 +31,7 @@ func addReportFlags(c cli.FlagSet) *reportFlags {
 
 // prometheusSource returns nil if the report is calculated from the history. Unusable values cause only a
 // warning, because they may come from environment variables that are meant for the report command.
-func (f *reportFlags) prometheusSource(warn cli.WarnFunc) *report.Prometheus {
+func (f *reportFlags) prometheusSource(warn cli.WarnFunc) *promsource.Source {
 	if f.prometheus.URL == "" {
 		return nil
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/report/promsource"
 )
 
 func TestReportSourceDescribesTheFile(t *testing.T) {
@@ -88,7 +89,7 @@ func TestReportQueriesPrometheusWithTheSelector(t *testing.T) {
 	want := promql.Rules(`job="a"`)
 	require.Equal(t, want, source.Writer)
 	want.Replicas = []string{"instance", "pod"}
-	require.Equal(t, want, source.Merged(report.Copies{}))
+	require.Equal(t, want, source.Merged(promsource.Copies{}))
 	flags.Selector = "job="
 	require.ErrorContains(t, flags.CheckSelector(), "invalid --prometheus.selector: ")
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/report/promsource"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -30,7 +31,7 @@ func AddPrometheusFlags(c cli.FlagSet, urlHelp string) *PrometheusFlags {
 }
 
 // Source returns the source that the flags select. It does not contact the server.
-func (f *PrometheusFlags) Source() (*report.Prometheus, error) {
+func (f *PrometheusFlags) Source() (*promsource.Source, error) {
 	server, err := httpclient.Prometheus(f.URL, f.ConfigFile)
 	if err != nil {
 		return nil, err
@@ -40,8 +41,8 @@ func (f *PrometheusFlags) Source() (*report.Prometheus, error) {
 		matchers = append(matchers, f.Selector)
 	}
 	all := promql.Rules(matchers...)
-	merged := func(c report.Copies) report.QueryWriter { return all.Merging(promql.Copies(c)) }
-	return &report.Prometheus{API: server, Writer: all, Merged: merged}, nil
+	merged := func(c promsource.Copies) promsource.QueryWriter { return all.Merging(promql.Copies(c)) }
+	return &promsource.Source{API: server, Writer: all, Merged: merged}, nil
 }
 
 // CheckSelector returns an error if --prometheus.selector is not a list of label matchers.

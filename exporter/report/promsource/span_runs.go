@@ -1,4 +1,4 @@
-package report
+package promsource
 
 import (
 	"context"
@@ -19,7 +19,7 @@ type spanRun struct {
 }
 
 // newRun returns a run of one span.
-func (p *Prometheus) newRun(plan mergePlan, s timetext.TimeRange, index int) spanRun {
+func (p *Source) newRun(plan mergePlan, s timetext.TimeRange, index int) spanRun {
 	cuts := plan.cuts(s)
 	return spanRun{TimeRange: s, indexes: []int{index}, writer: p.writer(plan, cuts), isCut: len(cuts) > 0}
 }
@@ -43,7 +43,7 @@ const maxQueryRange = 30 * 24 * time.Hour
 // query can fetch each group. Some servers shift the timestamps of range queries (see
 // keepsTimestamps). In that case, each span gets a group of its own and is fetched with an instant
 // query.
-func (p *Prometheus) runs(ctx context.Context, plan mergePlan, spans []timetext.TimeRange) ([]spanRun, error) {
+func (p *Source) runs(ctx context.Context, plan mergePlan, spans []timetext.TimeRange) ([]spanRun, error) {
 	var list []spanRun
 	for i, s := range spans {
 		if !s.From.Before(s.To) {
@@ -81,7 +81,7 @@ func (p *Prometheus) runs(ctx context.Context, plan mergePlan, spans []timetext.
 // keepsTimestamps reports whether the server evaluates a range query at the requested times. Some
 // Thanos and Mimir query frontends align the times to multiples of the step, which would return
 // values for the wrong days.
-func (p *Prometheus) keepsTimestamps(ctx context.Context, times v1.Range) (bool, error) {
+func (p *Source) keepsTimestamps(ctx context.Context, times v1.Range) (bool, error) {
 	if times.Start.Equal(times.End) {
 		return true, nil
 	}

@@ -1,4 +1,4 @@
-package report
+package promsource
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -21,27 +22,27 @@ func timelineStep(s timetext.TimeRange) time.Duration {
 
 // releases finds the releases that q asks for and stores them in the given Result. A release is dated
 // to the end of the step in which Prometheus first saw it.
-func (p *Prometheus) releases(ctx context.Context, writer QueryWriter, q *Query, result *Result) error {
+func (p *Source) releases(ctx context.Context, writer QueryWriter, q *report.Query, result *report.Result) error {
 	if len(q.Releases.Series) == 0 {
 		return nil
 	}
-	step := timelineStep(result.sampledPart(q.Period))
+	step := timelineStep(sampledPart(result, q.Period))
 	// The windows overlap, so that none misses an increase between its last sample and the next window.
 	text, err := writer.Report(collectors.Number("Releases", "", q.Releases), 2*step, "", metric.Bot)
 	if err != nil {
 		return err
 	}
-	found, err := p.positiveSpans(ctx, text, result.sampledPart(q.releaseSpan()), step)
+	found, err := p.positiveSpans(ctx, text, sampledPart(result, q.ReleaseSpan()), step)
 	for id, spans := range found {
 		for _, s := range spans {
-			result.addRelease(q, id.bot, s.From.Add(step))
+			result.AddRelease(q, id.Bot, s.From.Add(step))
 		}
 	}
 	return err
 }
 
 // alertDates finds the times at which the alerts of the given Result fired during s.
-func (p *Prometheus) alertDates(ctx context.Context, s timetext.TimeRange, result *Result) error {
+func (p *Source) alertDates(ctx context.Context, s timetext.TimeRange, result *report.Result) error {
 	if len(result.Alerts) == 0 {
 		return nil
 	}
@@ -50,15 +51,15 @@ func (p *Prometheus) alertDates(ctx context.Context, s timetext.TimeRange, resul
 	if err != nil {
 		return err
 	}
-	result.firing, err = p.positiveSpans(ctx, text, s, step)
+	result.Firing, err = p.positiveSpans(ctx, text, s, step)
 	return err
 }
 
 // positiveSpans evaluates a query at the end of each step of s. For each alert name and bot, it returns
 // the consecutive steps in which the result is positive.
-func (p *Prometheus) positiveSpans(ctx context.Context, text string, s timetext.TimeRange,
-	step time.Duration) (map[alertID][]timetext.TimeRange, error) {
-	found := map[alertID][]timetext.TimeRange{}
+func (p *Source) positiveSpans(ctx context.Context, text string, s timetext.TimeRange,
+	step time.Duration) (map[report.AlertID][]timetext.TimeRange, error) {
+	found := map[report.AlertID][]timetext.TimeRange{}
 	chunk := maxQueryRange / step * step
 	for from := s.From.Add(step); !from.After(s.To); from = from.Add(chunk + step) {
 		matrix, err := p.queryRange(ctx, text, v1.Range{Start: from, End: from.Add(min(chunk, s.To.Sub(from)/step*step)), Step: step})
@@ -66,7 +67,7 @@ func (p *Prometheus) positiveSpans(ctx context.Context, text string, s timetext.
 			return nil, err
 		}
 		for _, series := range matrix {
-			id := alertID{string(series.Metric[model.AlertNameLabel]), string(series.Metric[model.LabelName(metric.Bot.Name)])}
+			id := report.AlertID{Name: string(series.Metric[model.AlertNameLabel]), Bot: labelValue(series.Metric, metric.Bot)}
 			for _, v := range series.Values {
 				end := v.Timestamp.Time().In(s.From.Location())
 				list := found[id]

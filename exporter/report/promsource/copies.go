@@ -1,4 +1,4 @@
-package report
+package promsource
 
 import (
 	"fmt"
@@ -52,7 +52,7 @@ func planMerge(targets []*target, s timetext.TimeRange) (plan mergePlan) {
 }
 
 // writer returns the QueryWriter that follows a plan in a window with the given cuts.
-func (p *Prometheus) writer(plan mergePlan, cuts []time.Duration) QueryWriter {
+func (p *Source) writer(plan mergePlan, cuts []time.Duration) QueryWriter {
 	if len(plan.streams) == 0 {
 		return p.Writer
 	}
@@ -181,7 +181,3 @@ func (plan mergePlan) notes() (list []string) {
 	}
 	return list
 }
-
-// MergeNotes says which Prometheus targets the report has merged. CSV and JSON have no place for these notes, so the
-// caller must show them.
-func (r *Report) MergeNotes() []string { return r.result.mergeNotes }

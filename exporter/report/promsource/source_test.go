@@ -1,9 +1,10 @@
-package report
+package promsource
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -71,18 +73,37 @@ func sample(value float64, labels ...string) *model.Sample {
 	return s
 }
 
+type cell struct {
+	kpi, span int
+	group     string
+}
+
+func knownCells(result *report.Result) map[cell]float64 {
+	cells := map[cell]float64{}
+	for kpi, groups := range result.Values {
+		for group, values := range groups {
+			for span, v := range values {
+				if !math.IsNaN(v) && !math.IsInf(v, 0) {
+					cells[cell{kpi, span, group}] = v
+				}
+			}
+		}
+	}
+	return cells
+}
+
 // record stores the values of a Result, so that the fake returns them for the corresponding
 // Prometheus queries.
-func (s *fakePrometheus) record(q *Query, a *Result) {
-	for signal, bots := range a.senders {
+func (s *fakePrometheus) record(q *report.Query, a *report.Result) {
+	for signal, bots := range a.Senders {
 		query, _ := fakeWriter("").BotsWith(signal.Evidence, 0)
 		for bot := range bots {
 			s.numbers[query] = append(s.numbers[query], sample(1, "bot", bot))
 		}
 	}
 	for c, v := range knownCells(a) {
-		k, span := onlySenders(q.KPIs[c.kpi], a.senders), q.Spans[c.span]
-		query, _ := fakeWriter("").Report(k, span.Length(), q.UserWindow, q.labels(&k)...)
+		k, span := onlySenders(q.KPIs[c.kpi], a.Senders), q.Spans[c.span]
+		query, _ := fakeWriter("").Report(k, span.Length(), q.UserWindow, q.Labels(&k)...)
 		end := span.To
 		if k.AtEnd() {
 			end = end.Add(-time.Millisecond) // midnight belongs to the next day
@@ -91,8 +112,8 @@ func (s *fakePrometheus) record(q *Query, a *Result) {
 			v += 0.3 // simulate the imprecision of Prometheus's estimates
 		}
 		one := sample(v)
-		for i, value := range splitLabels(c.group, len(q.labels(&k))) {
-			one.Metric[model.LabelName(q.labels(&k)[i].Name)] = model.LabelValue(value)
+		for i, l := range q.Labels(&k) {
+			one.Metric[model.LabelName(l.Name)] = model.LabelValue(strings.Split(c.group, "\x00")[i])
 		}
 		id := sampleKey(query, end)
 		if !slices.ContainsFunc(s.numbers[id], func(other *model.Sample) bool { return other.Metric.Equal(one.Metric) }) {
@@ -157,70 +178,6 @@ func (s *fakePrometheus) LabelValues(context.Context, string, []string, time.Tim
 	return s.jobs, nil, nil, nil
 }
 
-// recordingSource records the results of a Source in a fakePrometheus.
-type recordingSource struct {
-	Source
-	server *fakePrometheus
-}
-
-func (s recordingSource) Read(ctx context.Context, q *Query) (*Result, error) {
-	adapt := q.adapt
-	q.adapt = func(Capabilities) { adapt(Capabilities{Coverage: s.server.scraped}) } // Prometheus cannot count the users of a period
-	a, err := s.Source.Read(ctx, q)
-	if err == nil {
-		s.server.record(q, a)
-		s.server.record(q.Summary, a.Summary)
-		s.server.record(q.Tables, a.Tables)
-		a.Estimated = true
-	}
-	return a, err
-}
-
-// dumpReport returns the entire content of a report as text.
-func dumpReport(r *Report) string {
-	return strings.ReplaceAll(fmt.Sprintf("%s\n%v\n%+v\n%+v", r.comparisonNote(), r.notes(), summaryTables(r), r.Rows), "} {", "}\n{")
-}
-
-// The test runs twice. The second run simulates replicated exporters and a server that aligns range
-// queries to multiples of the step.
-func TestPrometheusAndEventsGiveSameReport(t *testing.T) {
-	events := simulated(14, 2, nil)
-	p, err := ParsePeriod("2026-03-27", "2026-04-01", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), loadZone(t, "Europe/Rome")) // the 29th has 23 hours
-	require.NoError(t, err)
-	o := Options{Period: p, By: []string{"channel", "day"}, ChartStep: Day, Value: ChatValue{4, "EUR"}}
-	alerts := []Alert{{"BotSilent", "", 2, 900}, {"BotCSATLow", "shop", 1, 300}, {"BotModelErrorsHigh", "bank", 0, 300}, {"BotModelErrorsHigh", "shop", 3, 300}}
-	known := &fakePrometheus{numbers: map[string]model.Vector{}}
-	known.scraped = []timetext.TimeRange{{From: time.Date(2026, 3, 20, 8, 0, 0, 0, time.UTC), To: time.Date(2026, 4, 3, 0, 0, 0, 0, time.UTC)}}
-	want, err := Make(t.Context(), recordingSource{alertSource{metricsOnly{events}, []Alert{alerts[0], alerts[2], alerts[1], alerts[3]}}, known}, o)
-	require.NoError(t, err)
-
-	known.alerts = map[string]model.Vector{}
-	for _, began := range []bool{false, true} {
-		list := model.Vector{sample(1)}
-		for _, a := range alerts {
-			one := sample(a.Seconds, "alertname", a.Name, "bot", a.Bot)
-			if one.Value = model.SampleValue(a.Seconds); began {
-				one.Value = model.SampleValue(a.Times)
-			}
-			if a.Bot == "" {
-				delete(one.Metric, "bot")
-			}
-			list = append(list, one)
-		}
-		query, _ := fakeWriter("").Alerts(p.Length(), began)
-		known.alerts[query] = list
-	}
-	for _, is := range []bool{false, true} {
-		known.replicated, known.alignsRanges = is, is
-		have, err := Make(t.Context(), &Prometheus{known, fakeWriter("single"), mergingWriter}, o)
-		require.NoError(t, err)
-		if is {
-			want.result.mergeNotes = []string{`These targets were merged, because they appear to count the same stream: {instance="a"}, {instance="b"}.`}
-		}
-		require.Equal(t, dumpReport(want), dumpReport(have))
-	}
-}
-
 // The time at which the data starts must be found to the second, even if the period is so long that
 // it needs several queries.
 func TestPrometheusCoverageFindsGaps(t *testing.T) {
@@ -235,7 +192,7 @@ func TestPrometheusCoverageFindsGaps(t *testing.T) {
 		{timetext.TimeRange{From: day(1), To: day(8)}, []timetext.TimeRange{{From: begins, To: day(4)}, {From: day(5), To: day(6)}}, []timetext.TimeRange{{From: begins, To: day(4)}, {From: day(5), To: day(6)}}, 5 * time.Minute},
 		{timetext.TimeRange{From: day(1), To: day(100)}, []timetext.TimeRange{{From: begins, To: day(60)}, {From: day(61), To: day(200)}}, []timetext.TimeRange{{From: begins, To: day(60)}, {From: day(61), To: day(100)}}, 30 * time.Minute},
 	} {
-		have, err := (&Prometheus{API: &fakePrometheus{scraped: c.scraped}, Writer: fakeWriter("")}).coverage(t.Context(), c.asked)
+		have, err := (&Source{API: &fakePrometheus{scraped: c.scraped}, Writer: fakeWriter("")}).coverage(t.Context(), c.asked)
 		require.NoError(t, err)
 		require.Len(t, have, len(c.want))
 		require.Equal(t, c.want[0].From, have[0].From)
@@ -248,10 +205,9 @@ func TestPrometheusCoverageFindsGaps(t *testing.T) {
 
 // One query covers consecutive days of equal length, up to 30 days.
 func TestAdjacentSpansShareRangeQueries(t *testing.T) {
-	p, err := ParsePeriod("2026-01-01", "2026-04-10", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), loadZone(t, "Europe/Rome"))
-	require.NoError(t, err)
-	spans := append(p.Split(Day), timetext.TimeRange{From: p.From, To: p.From}) // an empty span stands for a date that the previous month lacks
-	runs, err := (&Prometheus{API: &fakePrometheus{}}).runs(t.Context(), mergePlan{}, spans)
+	p := parsePeriod(t, "2026-01-01", "2026-04-10", "Europe/Rome")
+	spans := append(p.Split(report.Day), timetext.TimeRange{From: p.From, To: p.From}) // an empty span stands for a date that the previous month lacks
+	runs, err := (&Source{API: &fakePrometheus{}}).runs(t.Context(), mergePlan{}, spans)
 	require.NoError(t, err)
 	var lengths []int
 	next := 0
@@ -268,7 +224,7 @@ func TestAdjacentSpansShareRangeQueries(t *testing.T) {
 }
 
 func TestPrometheusErrorsSuggestRemedy(t *testing.T) {
-	p, err := ParsePeriod("2026-03-02", "2026-03-04", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), time.UTC)
+	p, err := report.ParsePeriod("2026-03-02", "2026-03-04", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), time.UTC)
 	require.NoError(t, err)
 	scraped := []timetext.TimeRange{p.TimeRange}
 	failing := func(kind v1.ErrorType) *fakePrometheus { return &fakePrometheus{err: &v1.Error{Type: kind, Msg: "no"}} }
@@ -286,7 +242,7 @@ func TestPrometheusErrorsSuggestRemedy(t *testing.T) {
 		"failed to run the query: timeout: no; try a shorter period":                                               failing(v1.ErrTimeout),
 	} {
 		t.Run(wantErr, func(t *testing.T) {
-			_, err := Make(t.Context(), &Prometheus{s, fakeWriter(""), mergingWriter}, Options{Period: p})
+			_, err := report.Make(t.Context(), &Source{s, fakeWriter(""), mergingWriter}, report.Options{Period: p})
 			require.ErrorContains(t, err, wantErr)
 		})
 	}

@@ -1,4 +1,4 @@
-package report
+package promsource
 
 import (
 	"context"
@@ -9,12 +9,13 @@ import (
 	v1 "github.com/prometheus/client_golang/api/prometheus/v1"
 	"github.com/prometheus/common/model"
 
+	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // coverage returns the parts of s for which Prometheus has data. There can be gaps because
 // Prometheus was set up late, has a short retention period or was down.
-func (p *Prometheus) coverage(ctx context.Context, s timetext.TimeRange) ([]timetext.TimeRange, error) {
+func (p *Source) coverage(ctx context.Context, s timetext.TimeRange) ([]timetext.TimeRange, error) {
 	const steps = 5000 // points per query; Prometheus rejects more than 11,000
 	step := max(s.Length()/steps, time.Minute).Round(time.Minute)
 	list, err := p.sampledSpans(ctx, s, step)
@@ -38,7 +39,7 @@ func (p *Prometheus) coverage(ctx context.Context, s timetext.TimeRange) ([]time
 
 // sampledSpans returns the parts of the time range s in which Prometheus has KPI samples. The step
 // argument is the precision of their start and end times.
-func (p *Prometheus) sampledSpans(ctx context.Context, s timetext.TimeRange, step time.Duration) (list []timetext.TimeRange, err error) {
+func (p *Source) sampledSpans(ctx context.Context, s timetext.TimeRange, step time.Duration) (list []timetext.TimeRange, err error) {
 	const lookback = 5 * time.Minute // Prometheus's default lookback delta
 	text, err := p.Writer.KPIsExposed(max(step, lookback))
 	if err != nil {
@@ -72,7 +73,7 @@ func (p *Prometheus) sampledSpans(ctx context.Context, s timetext.TimeRange, ste
 
 // explainNoData returns an error that explains why Prometheus has no KPIs for the period, based on
 // the data that it does have.
-func (p *Prometheus) explainNoData(ctx context.Context, end time.Time) error {
+func (p *Source) explainNoData(ctx context.Context, end time.Time) error {
 	now := time.Now().In(end.Location())
 	first, err := p.queryInstant(ctx, func() (string, error) { return p.Writer.KPIsExposed(24 * time.Hour) }, now)
 	if err != nil {
@@ -80,8 +81,8 @@ func (p *Prometheus) explainNoData(ctx context.Context, end time.Time) error {
 	}
 	if len(first) > 0 {
 		// Suggest starting yesterday, because today may be only minutes old.
-		return &NoDataError{Available: timetext.TimeRange{From: now.AddDate(0, 0, -1), To: now},
-			message: fmt.Sprintf("Prometheus has recent bot metrics, but none for the period ending %s; try --from=%s",
+		return &report.NoDataError{Available: timetext.TimeRange{From: now.AddDate(0, 0, -1), To: now},
+			Message: fmt.Sprintf("Prometheus has recent bot metrics, but none for the period ending %s; try --from=%s",
 				end.Format(time.DateTime), now.AddDate(0, 0, -1).Format(time.DateOnly))}
 	}
 	jobs, warnings, _, err := p.API.LabelValues(ctx, model.JobLabel, nil, end.Add(-24*time.Hour), end)
@@ -89,7 +90,7 @@ func (p *Prometheus) explainNoData(ctx context.Context, end time.Time) error {
 		return err
 	}
 	if len(jobs) == 0 {
-		return noDataf("Prometheus has no data for the period ending %s, probably because of its retention limit or "+
+		return report.NoDataf("Prometheus has no data for the period ending %s, probably because of its retention limit or "+
 			"because it was set up later; choose another period with --from and --to, add historical data with "+
 			"\"bot-exporter backfill\", or omit --prometheus.url to use the events instead", end.Format(time.DateTime))
 	}
@@ -97,7 +98,7 @@ func (p *Prometheus) explainNoData(ctx context.Context, end time.Time) error {
 	for i, j := range jobs {
 		names[i] = string(j)
 	}
-	return noDataf("Prometheus has no bot metrics for the period ending %s, but it has data for the jobs %s; check that "+
+	return report.NoDataf("Prometheus has no bot metrics for the period ending %s, but it has data for the jobs %s; check that "+
 		"one of these jobs scrapes the exporter, that the exporter was running, and that --prometheus.selector matches it",
 		end.Format(time.DateTime), strings.Join(names, ", "))
 }

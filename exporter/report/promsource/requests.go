@@ -1,4 +1,4 @@
-package report
+package promsource
 
 import (
 	"context"
@@ -13,7 +13,7 @@ import (
 )
 
 // queryInstant runs an instant query at the given time. The callback supplies the PromQL text.
-func (p *Prometheus) queryInstant(ctx context.Context, write func() (string, error), at time.Time) (model.Vector, error) {
+func (p *Source) queryInstant(ctx context.Context, write func() (string, error), at time.Time) (model.Vector, error) {
 	text, err := write()
 	if err != nil {
 		return nil, err
@@ -26,7 +26,7 @@ func (p *Prometheus) queryInstant(ctx context.Context, write func() (string, err
 
 // queryRange evaluates a range query. For a single timestamp, it uses an instant query, which
 // servers never realign.
-func (p *Prometheus) queryRange(ctx context.Context, text string, times v1.Range) (matrix model.Matrix, err error) {
+func (p *Source) queryRange(ctx context.Context, text string, times v1.Range) (matrix model.Matrix, err error) {
 	var value model.Value
 	var warnings v1.Warnings
 	if times.Start.Equal(times.End) {

@@ -1,4 +1,5 @@
-package report
+// Package promsource reads the values of a report from a Prometheus server.
+package promsource
 
 import (
 	"cmp"
@@ -15,12 +16,13 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
-// Prometheus is a Source that queries a Prometheus server. Its values are estimates, because
+// Source is a [report.Source] that queries a Prometheus server. Its values are estimates, because
 // Prometheus knows the counters only at scrape times.
-type Prometheus struct {
+type Source struct {
 	API    v1.API
 	Writer QueryWriter
 	Merged func(Copies) QueryWriter // used instead of Writer if several targets count the same stream
@@ -45,18 +47,18 @@ type QueryWriter interface {
 	Alerts(length time.Duration, began bool) (string, error)
 }
 
-// Read implements Source.
-func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
-	result := &Result{Estimated: true}
+// Read implements [report.Source].
+func (p *Source) Read(ctx context.Context, q *report.Query) (*report.Result, error) {
+	result := &report.Result{Estimated: true}
 	var err error
-	if result.Coverage, err = p.coverage(ctx, timetext.TimeRange{From: q.Previous.From, To: q.Period.To}.Since(epoch)); err != nil {
-		if noData := (*NoDataError)(nil); errors.As(err, &noData) {
+	if result.Coverage, err = p.coverage(ctx, timetext.TimeRange{From: q.Previous.From, To: q.Period.To}.Since(time.Unix(0, 0))); err != nil {
+		if noData := (*report.NoDataError)(nil); errors.As(err, &noData) {
 			noData.Period = q.Period
 		}
 		return nil, err
 	}
-	q.adaptTo(Capabilities{Coverage: result.Coverage})
-	if _, early := q.earlyEnd(result); early || result.checkCoverage(q.Period) != nil {
+	q.AdaptTo(report.Capabilities{Coverage: result.Coverage})
+	if _, early := q.EarlyEnd(result); early || result.CheckCoverage(q.Period) != nil {
 		return result, nil
 	}
 	sampled := timetext.TimeRange{From: result.Coverage[0].From, To: result.Coverage[len(result.Coverage)-1].To}
@@ -65,20 +67,20 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 		return nil, err
 	}
 	plan := planMerge(targets, sampled)
-	result.mergeNotes = plan.notes()
-	if q.Filter != (Pair{}) || q.Tables != nil {
-		if result.Pairs, err = p.pairs(ctx, plan, result.sampledPart(q.Period)); err != nil {
+	result.MergeNotes = plan.notes()
+	if q.Filter != (report.Pair{}) || q.Tables != nil {
+		if result.Pairs, err = p.pairs(ctx, plan, sampledPart(result, q.Period)); err != nil {
 			return nil, err
 		}
-		if err := q.Filter.check(result.Pairs); err != nil {
+		if err := q.Filter.Check(result.Pairs); err != nil {
 			return nil, err
 		}
 	}
-	if result.senders, err = p.senders(ctx, result.sampledPart(q.Previous), result.sampledPart(q.Period)); err != nil {
+	if result.Senders, err = p.senders(ctx, sampledPart(result, q.Previous), sampledPart(result, q.Period)); err != nil {
 		return nil, err
 	}
-	result.Summary = result.ofSameInput()
-	result.Tables = result.ofSameInput()
+	result.Summary = result.OfSameInput()
+	result.Tables = result.OfSameInput()
 	if err := p.queryAll(ctx, plan, q, result); err != nil {
 		return nil, err
 	}
@@ -86,15 +88,15 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 		return nil, err
 	}
 	if q.Parts != nil {
-		result.parts = p.partReader(ctx, plan, q.Parts.KPIs, result)
+		result.ReadPartsOnDemand(q.Parts.KPIs, func(q *report.Query, into *report.Result) error { return p.queryAll(ctx, plan, q, into) })
 	}
 	if q.Events != nil {
-		result.Events = result.ofSameInput()
+		result.Events = result.OfSameInput()
 		if err := p.queryAll(ctx, plan, q.Events, result.Events); err != nil {
 			return nil, err
 		}
 	}
-	if err := p.alerts(ctx, result.sampledPart(q.Period), result); err != nil {
+	if err := p.alerts(ctx, sampledPart(result, q.Period), result); err != nil {
 		return nil, err
 	}
 	if q.Tables != nil {
@@ -102,30 +104,30 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 			return nil, err
 		}
 	}
-	if q.Filter != (Pair{}) {
+	if q.Filter != (report.Pair{}) {
 		// Keep the alerts without a bot, because a failure of the exporter affects every bot.
-		result.Alerts = slices.DeleteFunc(result.Alerts, func(alert Alert) bool {
-			return alert.Bot != "" && !slices.ContainsFunc(result.Pairs, func(p Pair) bool { return p.Bot == alert.Bot && q.Filter.matches(p) })
+		result.Alerts = slices.DeleteFunc(result.Alerts, func(alert report.Alert) bool {
+			return alert.Bot != "" && !slices.ContainsFunc(result.Pairs, func(p report.Pair) bool { return p.Bot == alert.Bot && q.Filter.Matches(p) })
 		})
 	}
-	for kpi := range result.values {
+	for kpi := range result.Values {
 		if !q.KPIs[kpi].AtEnd() {
 			return result, nil
 		}
 	}
-	return nil, noDataf("Prometheus has fewer than two samples in the period; choose a longer period, or add historical " +
+	return nil, report.NoDataf("Prometheus has fewer than two samples in the period; choose a longer period, or add historical " +
 		"data with \"bot-exporter backfill\"")
 }
 
 // details adds the data of a detailed report to the given Result, which must already have the alerts.
-func (p *Prometheus) details(ctx context.Context, plan mergePlan, q *Query, result *Result) error {
-	if !result.copyTableValues(q) {
+func (p *Source) details(ctx context.Context, plan mergePlan, q *report.Query, result *report.Result) error {
+	if !result.CopyTableValues(q) {
 		if err := p.queryAll(ctx, plan, q.Tables, result.Tables); err != nil {
 			return err
 		}
 	}
 	if q.Channels != nil {
-		result.Channels = result.ofSameInput()
+		result.Channels = result.OfSameInput()
 		if err := p.queryAll(ctx, plan, q.Channels, result.Channels); err != nil {
 			return err
 		}
@@ -133,54 +135,33 @@ func (p *Prometheus) details(ctx context.Context, plan mergePlan, q *Query, resu
 	if err := p.releases(ctx, p.writer(plan, nil), q, result); err != nil {
 		return err
 	}
-	return p.alertDates(ctx, result.sampledPart(q.Period), result)
-}
-
-// copyTableValues answers q.Tables from the values of q, and reports whether q has them all, as a detailed report without
-// groups does.
-func (result *Result) copyTableValues(q *Query) bool {
-	if len(q.By) > 0 || len(q.tableSpans()) != 2 {
-		return false
-	}
-	values := kpiValues{}
-	for column := range q.Tables.KPIs {
-		kpi := slices.IndexFunc(q.KPIs, func(k collectors.KPI) bool { return k.Name == q.Tables.KPIs[column].Name })
-		if kpi < 0 {
-			return false
-		}
-		values[column] = map[string]spanValues{}
-		for group, spans := range result.values[kpi] {
-			values[column][group] = spanValues{spans.at(1), spans.at(0)} // q starts with the previous period
-		}
-	}
-	result.Tables.values = values
-	return true
+	return p.alertDates(ctx, sampledPart(result, q.Period), result)
 }
 
 // pairs returns the bots and channels that have series in the period.
-func (p *Prometheus) pairs(ctx context.Context, plan mergePlan, period timetext.TimeRange) (list []Pair, err error) {
+func (p *Source) pairs(ctx context.Context, plan mergePlan, period timetext.TimeRange) (list []report.Pair, err error) {
 	series, err := p.queryInstant(ctx, func() (string, error) {
 		return p.writer(plan, nil).Report(collectors.Chats, period.Length(), "", metric.Bot, metric.Channel)
 	}, period.To)
 	for _, s := range series {
-		list = append(list, Pair{string(s.Metric[model.LabelName(metric.Bot.Name)]), string(s.Metric[model.LabelName(metric.Channel.Name)])})
+		list = append(list, report.Pair{Bot: labelValue(s.Metric, metric.Bot), Channel: labelValue(s.Metric, metric.Channel)})
 	}
 	return list, err
 }
 
 // queryAll fetches the value of each KPI in q for each of its time spans, and stores the values in
 // the given Result.
-func (p *Prometheus) queryAll(ctx context.Context, plan mergePlan, q *Query, result *Result) error {
+func (p *Source) queryAll(ctx context.Context, plan mergePlan, q *report.Query, result *report.Result) error {
 	spans := make([]timetext.TimeRange, len(q.Spans))
 	for i, s := range q.Spans {
-		spans[i] = result.sampledPart(s)
+		spans[i] = sampledPart(result, s)
 	}
 	runs, err := p.runs(ctx, plan, spans)
 	if err != nil {
 		return err
 	}
 	for i := range q.KPIs {
-		wanted := len(q.spansOf(&q.KPIs[i]))
+		wanted := len(q.SpansOf(&q.KPIs[i]))
 		for _, r := range runs {
 			r.indexes = slices.DeleteFunc(slices.Clone(r.indexes), func(span int) bool { return span >= wanted })
 			if len(r.indexes) == 0 {
@@ -189,7 +170,7 @@ func (p *Prometheus) queryAll(ctx context.Context, plan mergePlan, q *Query, res
 			if err := p.queryKPI(ctx, q, i, r, result); err != nil {
 				return err
 			}
-			if err := q.checkSize(func(kpi int) int { return len(result.values[kpi]) }); err != nil {
+			if err := q.CheckSize(func(kpi int) int { return len(result.Values[kpi]) }); err != nil {
 				return err
 			}
 		}
@@ -200,12 +181,12 @@ func (p *Prometheus) queryAll(ctx context.Context, plan mergePlan, q *Query, res
 // sampledPart cuts off the part of s that is long before the first sample, so that the cost of a query
 // does not grow with a period that starts in the distant past. The margin is wider than the
 // imprecision of the coverage.
-func (result *Result) sampledPart(s timetext.TimeRange) timetext.TimeRange {
+func sampledPart(result *report.Result, s timetext.TimeRange) timetext.TimeRange {
 	return s.Since(result.Coverage[0].From.Add(-maxQueryRange))
 }
 
 // alerts queries the alerts that fired during s and stores them in the given Result, longest first.
-func (p *Prometheus) alerts(ctx context.Context, s timetext.TimeRange, result *Result) error {
+func (p *Source) alerts(ctx context.Context, s timetext.TimeRange, result *report.Result) error {
 	times := map[string]float64{}
 	for _, began := range []bool{true, false} {
 		list, err := p.queryInstant(ctx, func() (string, error) { return p.Writer.Alerts(s.Length(), began) }, s.To)
@@ -215,16 +196,16 @@ func (p *Prometheus) alerts(ctx context.Context, s timetext.TimeRange, result *R
 		for _, v := range list {
 			id := v.Metric.String()
 			name := string(v.Metric[model.AlertNameLabel])
-			bot := string(v.Metric[model.LabelName(metric.Bot.Name)])
+			bot := labelValue(v.Metric, metric.Bot)
 			result.RulesEvaluated = true
 			if began {
 				times[id] = float64(v.Value)
 			} else if name != "" {
-				result.Alerts = append(result.Alerts, Alert{name, bot, times[id], float64(v.Value)})
+				result.Alerts = append(result.Alerts, report.Alert{Name: name, Bot: bot, Times: times[id], Seconds: float64(v.Value)})
 			}
 		}
 	}
-	slices.SortFunc(result.Alerts, func(x, y Alert) int {
+	slices.SortFunc(result.Alerts, func(x, y report.Alert) int {
 		return cmp.Or(cmp.Compare(y.Seconds, x.Seconds), strings.Compare(x.Bot+x.Name, y.Bot+y.Name))
 	})
 	return nil
@@ -232,10 +213,10 @@ func (p *Prometheus) alerts(ctx context.Context, s timetext.TimeRange, result *R
 
 // queryKPI queries one KPI for a sequence of adjacent spans and stores the values in the given
 // Result.
-func (p *Prometheus) queryKPI(ctx context.Context, q *Query, kpi int, r spanRun, result *Result) error {
+func (p *Source) queryKPI(ctx context.Context, q *report.Query, kpi int, r spanRun, result *report.Result) error {
 	k := &q.KPIs[kpi]
-	by := q.labels(k)
-	text, err := r.writer.Report(onlySenders(*k, result.senders), r.Length(), q.UserWindow, by...)
+	by := q.Labels(k)
+	text, err := r.writer.Report(onlySenders(*k, result.Senders), r.Length(), q.UserWindow, by...)
 	if err != nil {
 		return err
 	}
@@ -247,7 +228,7 @@ func (p *Prometheus) queryKPI(ctx context.Context, q *Query, kpi int, r spanRun,
 	for _, s := range matrix {
 		group := make([]string, len(by))
 		for i, l := range by {
-			group[i] = string(s.Metric[model.LabelName(l.Name)])
+			group[i] = labelValue(s.Metric, l)
 		}
 		for _, v := range s.Values {
 			after := v.Timestamp.Time().Sub(times.Start)
@@ -261,8 +242,12 @@ func (p *Prometheus) queryKPI(ctx context.Context, q *Query, kpi int, r spanRun,
 			if k.Unit == collectors.UnitCount {
 				number = math.Round(number)
 			}
-			result.put(cell{kpi, r.indexes[step], joinLabels(group)}, number)
+			result.Put(kpi, r.indexes[step], group, number)
 		}
 	}
 	return nil
+}
+
+func labelValue(series model.Metric, l metric.Label) string {
+	return string(series[model.LabelName(l.Name)])
 }

@@ -1,4 +1,4 @@
-package report
+package promsource
 
 import (
 	"context"
@@ -23,7 +23,7 @@ type target struct {
 }
 
 // targets returns the targets that have samples in s, ordered by their labels.
-func (p *Prometheus) targets(ctx context.Context, s timetext.TimeRange) (list []*target, err error) {
+func (p *Source) targets(ctx context.Context, s timetext.TimeRange) (list []*target, err error) {
 	const chunk = 10_000 * targetStep // Prometheus rejects more than 11,000 points
 	text, err := p.Writer.Targets()
 	if err != nil {

@@ -1,4 +1,4 @@
-package report
+package promsource
 
 import (
 	"context"
@@ -8,13 +8,14 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/prometheus/client_golang/api/prometheus/v1"
+	v1 "github.com/prometheus/client_golang/api/prometheus/v1"
 	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -28,11 +29,14 @@ func (s *fakePrometheus) answer(query string, one *model.Sample, minutes ...time
 }
 
 // eventfulHours returns a server with alerts and a release in the first three hours of 14 December, and a query for that time.
-func eventfulHours() (*fakePrometheus, *Query) {
-	s := &fakePrometheus{numbers: map[string]model.Vector{}, scraped: decemberRanges(13.99, 15)}
-	part := Query{KPIs: []collectors.KPI{collectors.Chats}, Spans: decemberRanges(14, 14.0625, 14.0625, 14.125)}
-	q := &Query{Period: decemberRange(14, 14.125), Previous: decemberRange(13.875, 14), KPIs: part.KPIs, Spans: part.Spans,
-		Summary: &part, Tables: &part, Releases: releaseCount(collectors.Catalog())}
+func eventfulHours() (*fakePrometheus, *report.Query) {
+	s := &fakePrometheus{numbers: map[string]model.Vector{}, scraped: []timetext.TimeRange{decemberRange(13.99, 15)}}
+	part := report.Query{KPIs: []collectors.KPI{collectors.Chats}, Spans: []timetext.TimeRange{decemberRange(14, 14.0625), decemberRange(14.0625, 14.125)}}
+	q := &report.Query{Period: decemberRange(14, 14.125), Previous: decemberRange(13.875, 14), KPIs: part.KPIs, Spans: part.Spans,
+		Summary: &part, Tables: &part}
+	for _, m := range collectors.Catalog() {
+		q.Releases = q.Releases.And(m.Releases)
+	}
 	chats, _ := fakeWriter("single").Report(collectors.Chats, 90*time.Minute, "")
 	s.answer(chats, sample(1), 180)
 	releases, _ := fakeWriter("single").Report(collectors.Number("Releases", "", q.Releases), 10*time.Minute, "", metric.Bot)
@@ -49,31 +53,35 @@ func eventfulHours() (*fakePrometheus, *Query) {
 
 func TestPrometheusDatesAlertsAndReleases(t *testing.T) {
 	server, q := eventfulHours()
-	result, err := (&Prometheus{API: server, Writer: fakeWriter("single")}).Read(t.Context(), q)
+	result, err := (&Source{API: server, Writer: fakeWriter("single")}).Read(t.Context(), q)
 	require.NoError(t, err)
-	assert.Equal(t, []Release{{"shop", inDecember(14).Add(40 * time.Minute)}}, result.Releases)
-	r := weekReport(result)
-	r.filter.Channel = "web"
-	r.Tables = []Table{r.alerts()}
-	assert.Equal(t, []string{
-		"Name|Times fired|Total duration|Started",
-		"shop: Not Responding|2|30m|14 Dec 00:00, 14 Dec 00:20, 14 Dec 00:55, …",
-		"bank: Not Responding|2|15m|14 Dec 00:25, 14 Dec 00:55, 14 Dec 02:55",
-		"desk: Not Responding|2|0s|–",
-	}, tableLines(r, "Alerts"))
-	assert.Equal(t, "The alerts of a bot cover all of its channels.", r.alerts().Note)
-	assert.Equal(t, "No alerts fired in this period.", weekReport(&Result{}).alerts().Note)
+	assert.Equal(t, []report.Release{{Bot: "shop", At: inDecember(14).Add(40 * time.Minute)}}, result.Releases)
+	assert.Equal(t, []report.Alert{
+		{Name: "BotSilent", Bot: "shop", Times: 2, Seconds: 1800},
+		{Name: "BotSilent", Bot: "bank", Times: 2, Seconds: 900},
+		{Name: "BotSilent", Bot: "desk", Times: 2},
+	}, result.Alerts)
+	starts := map[string][]string{}
+	for id, spans := range result.Firing {
+		for _, s := range spans {
+			starts[id.Name+" "+id.Bot] = append(starts[id.Name+" "+id.Bot], s.From.Format("2 Jan 15:04"))
+		}
+	}
+	assert.Equal(t, map[string][]string{
+		"BotSilent shop": {"14 Dec 00:00", "14 Dec 00:20", "14 Dec 00:55", "14 Dec 01:25"},
+		"BotSilent bank": {"14 Dec 00:25", "14 Dec 00:55", "14 Dec 02:55"},
+	}, starts)
 }
 
 func TestTimelineOfALongPeriodHasLongerStepsAndSeveralQueries(t *testing.T) {
 	for days, minutes := range map[float64]time.Duration{8: 5, 9: 10, 365: 215} {
 		assert.Equal(t, minutes*time.Minute, timelineStep(decemberRange(0, days)))
 	}
-	p := Prometheus{API: &fakePrometheus{alerts: map[string]model.Vector{"always": {sample(1)}}}}
+	p := Source{API: &fakePrometheus{alerts: map[string]model.Vector{"always": {sample(1)}}}}
 	for _, days := range []float64{32, 70} {
 		found, err := p.positiveSpans(t.Context(), "always", decemberRange(0, days), 24*time.Hour)
 		require.NoError(t, err)
-		assert.Equal(t, decemberRanges(0, days), found[alertID{}])
+		assert.Equal(t, []timetext.TimeRange{decemberRange(0, days)}, found[report.AlertID{}])
 	}
 }
 
@@ -103,7 +111,7 @@ func TestAnyFailedRequestFailsTheReport(t *testing.T) {
 	server, q := eventfulHours()
 	for request := 0; ; request++ {
 		failing := &failingOnce{server, request}
-		_, err := (&Prometheus{API: failing, Writer: fakeWriter("single")}).Read(t.Context(), q)
+		_, err := (&Source{API: failing, Writer: fakeWriter("single")}).Read(t.Context(), q)
 		if failing.remaining >= 0 {
 			require.NoError(t, err)
 			return
@@ -114,10 +122,11 @@ func TestAnyFailedRequestFailsTheReport(t *testing.T) {
 
 func TestPrometheusWithOnlyRecentDataOffersTheLastDay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) { // It is 1 January 2000.
-		server := &fakePrometheus{scraped: []timetext.TimeRange{instant(time.Now().Add(-23 * time.Hour))}}
-		p := parsePeriod(t, "1999-06-01 09:00", "1999-06-01 10:00")
-		_, err := Make(t.Context(), &Prometheus{API: server, Writer: fakeWriter("single")}, Options{Period: p})
-		var noData *NoDataError
+		at := time.Now().Add(-23 * time.Hour)
+		server := &fakePrometheus{scraped: []timetext.TimeRange{{From: at, To: at}}}
+		p := parsePeriod(t, "1999-06-01 09:00", "1999-06-01 10:00", "UTC")
+		_, err := report.Make(t.Context(), &Source{API: server, Writer: fakeWriter("single")}, report.Options{Period: p})
+		var noData *report.NoDataError
 		require.ErrorAs(t, err, &noData)
 		assert.Equal(t, p.TimeRange, noData.Period)
 		assert.Equal(t, "from 1999-12-31 00:00 to 2000-01-01 00:00", noData.Available.String())
