@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -119,7 +120,7 @@ func TestSummaryListsRegressionsBeforeLargerImprovements(t *testing.T) {
 	}
 	r := chartedReport(t, source, "2026-12-07", "2026-12-09", "bot")
 	var got []string
-	for _, list := range r.page(Controls{Now: pageNow}.view(r.Period.TimeRange)).Overview.Changes {
+	for _, list := range r.page(newForm(htmlpage.Controls{Now: pageNow}, r.Period.TimeRange)).Overview.Changes {
 		bots := ""
 		for _, entry := range entriesOf(list) {
 			bots += entry.Bot

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -130,11 +131,11 @@ func TestMissingHistoryIsNotLostTraffic(t *testing.T) {
 }
 
 func TestLocationLinksToItsRowOrChannel(t *testing.T) {
-	controls := Controls{Now: pageNow}
+	controls := htmlpage.Controls{Now: pageNow}
 	for query, isAffected := range map[string]func(int) bool{"bot=shop": usesOrders, "bot=shop&channel=web": usesWeb} {
 		source := editedWeeks(t, from11To13(isAffected, failTool))
 		r := chartedReport(t, source, "2026-03-09", "2026-03-15")
-		address, err := url.Parse(worseEntries(r.page(controls.view(timetext.TimeRange{})))[0].Location.URL)
+		address, err := url.Parse(worseEntries(r.page(newForm(controls, timetext.TimeRange{})))[0].Location.URL)
 		require.NoError(t, err)
 		assert.Equal(t, query+"&from=2026-03-11&to=2026-03-13", address.RawQuery)
 		r = mustMake(t, source, Options{Period: r.Period, Bot: "shop", Channel: address.Query().Get("channel")}.Charted())
@@ -144,7 +145,7 @@ func TestLocationLinksToItsRowOrChannel(t *testing.T) {
 
 func TestTableShowsChangesAndMarksTheNamedRow(t *testing.T) {
 	sections := chartedReport(t, editedWeeks(t, from11To13(usesOrders, failTool)), "2026-03-09", "2026-03-15").page(nil).Sections
-	tools := sections[slices.IndexFunc(sections, func(s section) bool { return s.Title == "Tools" })].Tables[0]
+	tools := sections[slices.IndexFunc(sections, func(s htmlpage.Section) bool { return s.Title == "Tools" })].Tables[0]
 	var got []string
 	for i, c := range tools.Rows[1].Cells {
 		got = append(got, tools.Columns[i].Name+" "+c.Text)

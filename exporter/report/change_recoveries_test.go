@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 )
 
 func TestReportSaysWhichKPIsAreBackToUsual(t *testing.T) {
@@ -27,7 +29,7 @@ func TestReportSaysWhichKPIsAreBackToUsual(t *testing.T) {
 			}
 			s := r.summary()
 			assert.Equal(t, Table{Title: "Back to usual", Note: note}, s.asTables()[0])
-			assert.Equal(t, []changeList{{Title: "Back to usual", Note: note}}, r.page(nil).Overview.Changes)
+			assert.Equal(t, []htmlpage.ChangeList{{Title: "Back to usual", Note: note}}, r.page(nil).Overview.Changes)
 		})
 	}
 }

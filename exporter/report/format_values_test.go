@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 )
 
 func TestValuesHaveThePrecisionOfTheirUnit(t *testing.T) {
@@ -30,7 +31,7 @@ func TestValuesHaveThePrecisionOfTheirUnit(t *testing.T) {
 }
 
 func TestChangeOfSmallAndNegativeValues(t *testing.T) {
-	for want, row := range map[changeView]*Row{
+	for want, row := range map[htmlpage.Change]*Row{
 		{Text: "+75%", Direction: "up"}:    {Unit: collectors.UnitMoney, Previous: -4, Value: -1},
 		{Text: "-50%", Direction: "down"}:  {Unit: collectors.UnitMoney, Previous: 0.0004, Value: 0.0002},
 		{Text: "+100%", Direction: "up"}:   {Unit: collectors.UnitMean, Previous: 0.02, Value: 0.04},

@@ -17,6 +17,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 )
 
 // The expected values in this file are worked out from the inputs, with the arithmetic next to each value. Do not replace them with
@@ -212,8 +213,8 @@ func TestDerivedFiguresAreCorrectInCharts(t *testing.T) {
 	// The axis runs from 0 to 6 over 100 pixels, so the days with 4 and 5 chats reach 4/6 and 5/6 of that height.
 	chats := findRow(t, r.Rows, "Chats")
 	c := r.chart(&chats)
-	assert.Equal(t, []mark{{114, "0"}, {80.7, "2"}, {47.3, "4"}, {14, "6"}}, c.Values)
-	assert.Equal(t, []mark{{33.5, "9 Nov"}, {76.5, "10 Nov"}}, c.Dates)
+	assert.Equal(t, []htmlpage.Mark{{114, "0"}, {80.7, "2"}, {47.3, "4"}, {14, "6"}}, c.Values)
+	assert.Equal(t, []htmlpage.Mark{{33.5, "9 Nov"}, {76.5, "10 Nov"}}, c.Dates)
 	assert.Equal(t, []float64{66.7, 83.3}, []float64{c.Steps[0].Height, c.Steps[1].Height})
 }
 

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -13,40 +14,16 @@ import (
 // It returns "" if there is no such command.
 type WhyCommand func(kpi string, of Pair, span timetext.TimeRange) string
 
-// changeList lists the significant changes that have the same verdict.
-type changeList struct {
-	Title, Verdict, Note string
-	Incidents            []incidentView
-	HasCommands          bool
-}
-
-// changeEntry is a line of an incidentView.
-type changeEntry struct {
-	Name, When      string
-	HasOwnTime      bool // the values are about another time than the heading, so the line shows that time
-	Value, Previous string
-	Change          changeView
-	URL             string // where the page has more about the change; may be empty
-	Command         string // see WhyCommand
-	Location        *locationEntry
-}
-
-// locationEntry is the view of a location.
-type locationEntry struct {
-	Name, Measure, URL      string
-	Value, Previous, Change string
-}
-
 // changeLists returns the lists of the summary's changes.
-func (b *pageBuilder) changeLists(s *summary) (lists []changeList) {
+func (b *pageBuilder) changeLists(s *summary) (lists []htmlpage.ChangeList) {
 	const worseTitle = "What got worse"
 	if s.noChangeNote != "" {
-		return []changeList{{Title: "What got worse or better", Note: s.noChangeNote}}
+		return []htmlpage.ChangeList{{Title: "What got worse or better", Note: s.noChangeNote}}
 	}
 	if len(s.worse.changes) > 0 {
 		lists = append(lists, b.changeList(worseTitle, "worse", s.worse))
 	} else if len(s.better.changes) > 0 && len(s.evaluators.changes) == 0 {
-		lists = append(lists, changeList{Title: worseTitle, Note: "No rate, score or response time got significantly worse."})
+		lists = append(lists, htmlpage.ChangeList{Title: worseTitle, Note: "No rate, score or response time got significantly worse."})
 	}
 	if len(s.better.changes) > 0 {
 		lists = append(lists, b.changeList("What got better", "better", s.better))
@@ -55,23 +32,23 @@ func (b *pageBuilder) changeLists(s *summary) (lists []changeList) {
 		lists = append(lists, b.changeList("Evaluation scores that changed", "", s.evaluators))
 	}
 	if s.recoveryNote != "" {
-		lists = append(lists, changeList{Title: "Back to usual", Note: s.recoveryNote})
+		lists = append(lists, htmlpage.ChangeList{Title: "Back to usual", Note: s.recoveryNote})
 	}
 	return lists
 }
 
-func (b *pageBuilder) changeList(title, verdict string, group changeGroup) changeList {
-	list := changeList{Title: title, Verdict: verdict, Note: group.note}
+func (b *pageBuilder) changeList(title, verdict string, group changeGroup) htmlpage.ChangeList {
+	list := htmlpage.ChangeList{Title: title, Verdict: verdict, Note: group.note}
 	for _, e := range b.timeline.episodes(group.changes) {
 		v := b.incidentView(e, verdict)
 		list.Incidents = append(list.Incidents, v)
-		list.HasCommands = list.HasCommands || slices.ContainsFunc(v.Entries, func(entry changeEntry) bool { return entry.Command != "" })
+		list.HasCommands = list.HasCommands || slices.ContainsFunc(v.Entries, func(entry htmlpage.ChangeEntry) bool { return entry.Command != "" })
 	}
 	return list
 }
 
-func (b *pageBuilder) changeEntry(c *change, verdict string) changeEntry {
-	entry := changeEntry{Name: c.subject(), Change: newChangeView(&c.Row, verdict)}
+func (b *pageBuilder) changeEntry(c *change, verdict string) htmlpage.ChangeEntry {
+	entry := htmlpage.ChangeEntry{Name: c.subject(), Change: newChangeView(&c.Row, verdict)}
 	entry.Value = FormatValue(c.Unit, c.Value)
 	entry.Previous = FormatValue(c.Unit, c.Previous)
 	switch verdict {
@@ -86,12 +63,12 @@ func (b *pageBuilder) changeEntry(c *change, verdict string) changeEntry {
 }
 
 // locationEntry returns the line that says where a change happened, or nil if that is unknown.
-func (b *pageBuilder) locationEntry(c *change) *locationEntry {
+func (b *pageBuilder) locationEntry(c *change) *htmlpage.Location {
 	l := c.location
 	if l == nil {
 		return nil
 	}
-	return &locationEntry{Name: truncateName(l.describe()), Measure: l.measure(), URL: b.urlOfLocation(c),
+	return &htmlpage.Location{Name: truncateName(l.describe()), Measure: l.measure(), URL: b.urlOfLocation(c),
 		Value: FormatValue(l.Unit, l.Value), Previous: FormatValue(l.Unit, l.Previous), Change: l.change()}
 }
 
@@ -107,25 +84,25 @@ func (b *pageBuilder) urlOfLocation(c *change) string {
 		if b.controls == nil {
 			return "#" + id
 		}
-		return b.requestOf(c.bot(), c.steps).url("") + "#" + id
+		return b.requestOf(c.bot(), c.steps).URL("") + "#" + id
 	}
 	if b.controls == nil || l.split.table != "" {
 		return ""
 	}
 	request := b.requestOf(c.bot(), c.steps)
 	request.Channel = l.labels
-	return request.url("") + "#" + chartAnchor(c.KPI)
+	return request.URL("") + "#" + chartAnchor(c.KPI)
 }
 
 // requestOf selects a bot and the steps of an incident, so that the rest of the period does not dilute the values.
-func (b *pageBuilder) requestOf(bot string, steps stepRange) Controls {
-	request := b.controls.request
+func (b *pageBuilder) requestOf(bot string, steps stepRange) htmlpage.Controls {
+	request := b.controls.Request
 	request.Bot = bot
 	span := b.timeline.spanOf(steps)
 	switch {
 	case steps.length() == b.timeline.steps: // The period stays as it was written, which can be relative.
 	case clockSteps[b.timeline.step] == 0:
-		request.selectDays(span)
+		request.SelectDays(span)
 	default:
 		request.From = span.From.Format(time.RFC3339)
 		request.To = span.To.Format(time.RFC3339)
@@ -146,7 +123,7 @@ func (b *pageBuilder) urlOfChart(c *change) string {
 	case b.chart(&c.series.row) == nil:
 		return ""
 	case b.controls != nil:
-		return b.controls.urlOfBot(c.bot()) + "#" + chartAnchor(c.KPI)
+		return b.controls.URLOfBot(c.bot()) + "#" + chartAnchor(c.KPI)
 	default:
 		return "#" + b.chartID(c)
 	}
@@ -158,7 +135,7 @@ func (b *pageBuilder) urlOfFigure(c *change) string {
 	isTotal := len(b.bots) == 1 || c.bot() == allBots
 	switch {
 	case b.controls != nil:
-		return b.controls.urlOfBot(c.bot()) + "#" + kpiAnchor(c.KPI)
+		return b.controls.URLOfBot(c.bot()) + "#" + kpiAnchor(c.KPI)
 	case isTotal && b.rowsOf(c.KPI) != nil:
 		return "#" + kpiAnchor(c.KPI)
 	default:
@@ -178,12 +155,12 @@ func (b *pageBuilder) chartID(c *change) string {
 }
 
 // changeCharts returns the bots' charts of the changes, except those with the same ID as a chart in drawn.
-func (b *pageBuilder) changeCharts(changes []change, drawn []*chart) (list []*chart) {
+func (b *pageBuilder) changeCharts(changes []change, drawn []*htmlpage.Chart) (list []*htmlpage.Chart) {
 	for i := range changes {
 		c := &changes[i]
 		id := b.chartID(c)
 		trend := b.chart(&c.series.row)
-		if trend == nil || slices.ContainsFunc(drawn, func(other *chart) bool { return other.ID == id }) {
+		if trend == nil || slices.ContainsFunc(drawn, func(other *htmlpage.Chart) bool { return other.ID == id }) {
 			continue
 		}
 		trend.ID = id

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -58,11 +59,11 @@ func chartTitle(t *testing.T, page, id string) string {
 }
 
 type entryOfBot struct {
-	changeEntry
+	htmlpage.ChangeEntry
 	Bot string
 }
 
-func entriesOf(changes changeList) (list []entryOfBot) {
+func entriesOf(changes htmlpage.ChangeList) (list []entryOfBot) {
 	for _, incident := range changes.Incidents {
 		for _, entry := range incident.Entries {
 			list = append(list, entryOfBot{entry, incident.Bot})
@@ -71,11 +72,11 @@ func entriesOf(changes changeList) (list []entryOfBot) {
 	return list
 }
 
-func worseEntries(p pageData) []entryOfBot { return entriesOf(p.Overview.Changes[0]) }
+func worseEntries(p *htmlpage.Document) []entryOfBot { return entriesOf(p.Overview.Changes[0]) }
 
 func TestWorseKPILinksToTheChartOnThePageOfItsBot(t *testing.T) {
-	controls := Controls{From: "2026-03-09", To: "2026-03-15", Channel: "web", Now: pageNow}
-	entries := worseEntries(failingCalls(t, Pair{Channel: "web"}, badWeekAndBadDay).page(controls.view(timetext.TimeRange{})))
+	controls := htmlpage.Controls{From: "2026-03-09", To: "2026-03-15", Channel: "web", Now: pageNow}
+	entries := worseEntries(failingCalls(t, Pair{Channel: "web"}, badWeekAndBadDay).page(newForm(controls, timetext.TimeRange{})))
 	require.Len(t, entries, 4)
 	pages := map[string]string{}
 	for _, entry := range entries {
@@ -138,9 +139,9 @@ func TestFileLinksOnlyToFiguresThatItShows(t *testing.T) {
 }
 
 func TestIncidentLinksToItsOwnDays(t *testing.T) {
-	controls := Controls{From: "2026-03-09", To: "2026-03-15", Now: pageNow}
+	controls := htmlpage.Controls{From: "2026-03-09", To: "2026-03-15", Now: pageNow}
 	r := failingCalls(t, Pair{}, map[string][7]int{"shop": {10, 10, 90, 90, 10, 10, 10}})
-	b := newPageBuilder(r, controls.view(timetext.TimeRange{}))
+	b := newPageBuilder(r, newForm(controls, timetext.TimeRange{}))
 	c := r.summary().worse.changes[0]
 	c.location = &location{split: &split{}, labels: "web"}
 

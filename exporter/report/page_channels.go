@@ -5,6 +5,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 )
 
 // channelQuery returns the query for the main KPIs of each channel, or nil if the report is not a page on all channels.
@@ -45,16 +46,16 @@ func (p *plan) channelTable() *Table {
 }
 
 // channelView returns the view of the table of channels. On a served page, the name of a channel links to its own page.
-func (b *pageBuilder) channelView() tableView {
+func (b *pageBuilder) channelView() htmlpage.Table {
 	v := b.table(*b.channels, 0)
 	if b.controls == nil {
 		return v
 	}
-	request := b.controls.request
+	request := b.controls.Request
 	for i := range v.Rows {
 		name := &v.Rows[i].Cells[0]
 		request.Channel = name.Text
-		name.URL = request.url("")
+		name.URL = request.URL("")
 	}
 	return v
 }

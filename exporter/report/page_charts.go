@@ -9,50 +9,9 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
-
-// The edges of the plot area. Horizontal positions are in percent and vertical positions are in pixels, so that a chart fits any width
-// while its text keeps its size. The template "chart" uses the same values.
-const (
-	plotLeft, plotRight = 12.0, 98.0
-	plotTop, plotBottom = 14.0, 114.0
-
-	maxDateLabels     = 5
-	maxLegendReleases = 5
-)
-
-// chart is the input of the template "chart". It has either bars, or points that are joined by segments.
-type chart struct {
-	ID                 string // empty unless links can lead to the chart
-	Title, Description string
-	Bars               bool
-	Linked             bool // some steps have a URL
-	Steps              []chartPoint
-	Segments           []segment
-	Values, Dates      []mark // the labels of the two axes
-	Releases           []mark
-	Previous           *mark // the value of the previous period
-}
-
-// chartPoint is one step of a chart, such as a day.
-type chartPoint struct {
-	Left, Width       float64 // the area that shows the tooltip
-	BarLeft, BarWidth float64
-	X, Y, Height      float64
-	Known             bool
-	Incomplete        bool // the step is only partly covered, or has few cases
-	Tooltip           string
-	URL               string // the report on the step; may be empty
-}
-
-type segment struct{ From, To chartPoint }
-
-// mark is a text at a position on an axis.
-type mark struct {
-	At   float64
-	Text string
-}
 
 // chartValues returns the values to draw for a row, with NaN for each step that the source does not cover. It returns nil if there is
 // nothing to draw, because fewer than two values are known or all values are 0.
@@ -84,13 +43,13 @@ func (r *Report) chartValues(row *Row) (values []float64, lowest, highest float6
 // chart returns the trend chart of a row, or nil if there is nothing to draw. Totals are bars that start at 0. Rates and averages vary
 // so little that such bars would all look the same, so they are lines. Counts over a rolling window are lines too, because bars
 // would look like totals of single steps that add up.
-func (r *Report) chart(row *Row) *chart {
+func (r *Report) chart(row *Row) *htmlpage.Chart {
 	values, lowest, highest := r.chartValues(row)
 	if values == nil {
 		return nil
 	}
 	isTotal := row.Unit == collectors.UnitCount || row.Unit == collectors.UnitMoney
-	c := &chart{Title: row.KPI, Bars: isTotal && !row.rolling}
+	c := htmlpage.Plot{Title: row.KPI, Bars: isTotal && !row.rolling, Steps: r.chartSteps(row, values), Releases: r.releaseMarks(row)}
 	c.Description = fmt.Sprintf("%s by %s. The lowest value is %s (%s), and the highest is %s (%s).", row.KPI, r.chartStep,
 		FormatValue(row.Unit, lowest), r.stepName(slices.Index(values, lowest)),
 		FormatValue(row.Unit, highest), r.stepName(slices.Index(values, highest)))
@@ -104,62 +63,50 @@ func (r *Report) chart(row *Row) *chart {
 	if row.Unit == collectors.UnitRatio {
 		lowest, highest = row.sample.axisOfRate(lowest, highest)
 	}
-	ticks := axisTicks(row.Unit, lowest, highest)
-	y := func(v float64) float64 {
-		return roundToTenth(plotBottom - (plotBottom-plotTop)*(v-ticks[0])/(ticks[len(ticks)-1]-ticks[0]))
-	}
-	for _, v := range ticks {
-		c.Values = append(c.Values, mark{y(v), formatTick(row.Unit, v)})
+	for _, v := range axisTicks(row.Unit, lowest, highest) {
+		c.Ticks = append(c.Ticks, htmlpage.Mark{At: v, Text: formatTick(row.Unit, v)})
 	}
 	if compared {
-		c.Previous = &mark{y(row.Previous), FormatValue(row.Unit, row.Previous)}
+		c.Previous = &htmlpage.Mark{At: row.Previous, Text: FormatValue(row.Unit, row.Previous)}
 	}
-	width := (plotRight - plotLeft) / float64(len(values))
-	x := func(steps float64) float64 { return math.Round(100*(plotLeft+width*steps)) / 100 }
-	labelEvery := (len(values) + maxDateLabels - 1) / maxDateLabels
+	return c.Chart()
+}
+
+// chartSteps adds the texts to the result of chartValues.
+func (r *Report) chartSteps(row *Row, values []float64) []htmlpage.Step {
+	steps := make([]htmlpage.Step, len(values))
 	for i, v := range values {
-		at := float64(i)
-		p := chartPoint{Left: x(at), Width: roundToTenth(width), BarLeft: x(at + 0.15), BarWidth: math.Round(70*width) / 100,
-			X: x(at + 0.5), Known: isKnown(v), Incomplete: r.isIncomplete(i) || row.sample.isSmall(i), Tooltip: r.stepText(row, i, v)}
-		if p.Known {
-			p.Y = y(v)
-			p.Height = roundToTenth(plotBottom - y(v))
-		}
-		if !c.Bars && p.Known && i > 0 && c.Steps[i-1].Known {
-			c.Segments = append(c.Segments, segment{c.Steps[i-1], p})
-		}
-		c.Steps = append(c.Steps, p)
-		if i%labelEvery == 0 {
-			c.Dates = append(c.Dates, mark{p.X, r.ChartSpans[i].From.Format(r.stepLayouts().axis)})
+		steps[i] = htmlpage.Step{
+			Value: v, Incomplete: r.isIncomplete(i) || row.sample.isSmall(i),
+			Date: r.ChartSpans[i].From.Format(r.stepLayouts().axis), Tooltip: r.stepText(row, i, v),
 		}
 	}
-	c.Releases = r.releaseMarks(row, x)
-	return c
+	return steps
 }
 
 // chart is like [Report.chart]. On a served page, each step links to the report on its days, unless that is the same report.
-func (b *pageBuilder) chart(row *Row) *chart {
+func (b *pageBuilder) chart(row *Row) *htmlpage.Chart {
 	c := b.Report.chart(row)
 	if c == nil || b.controls == nil {
 		return c
 	}
-	request := b.controls.request
+	request := b.controls.Request
 	if len(row.Group) > 0 { // A served page is not grouped, so the row is from the summary of a bot.
 		request.Bot = row.Group[0]
 	}
 	for i, span := range b.ChartSpans {
-		request.selectDays(span)
+		request.SelectDays(span)
 		isThisReport := request.From == b.controls.From && request.To == b.controls.To
 		if c.Steps[i].Known && !isThisReport {
-			c.Steps[i].URL = request.url("")
+			c.Steps[i].URL = request.URL("")
 			c.Linked = true
 		}
 	}
 	return c
 }
 
-// releaseMarks returns a mark for each release of the row's bots. x converts a number of steps to a position.
-func (r *Report) releaseMarks(row *Row, x func(steps float64) float64) (list []mark) {
+// releaseMarks returns a mark for each release of the row's bots.
+func (r *Report) releaseMarks(row *Row) (list []htmlpage.Mark) {
 	isOfOneBot := len(row.Group) == 1 && slices.Contains(r.bots, row.Group[0])
 	for _, release := range r.Releases {
 		if isOfOneBot && release.Bot != row.Group[0] {
@@ -167,8 +114,8 @@ func (r *Report) releaseMarks(row *Row, x func(steps float64) float64) (list []m
 		}
 		for i, span := range r.ChartSpans {
 			if !release.At.Before(span.From) && release.At.Before(span.To) {
-				list = append(list, mark{x(float64(i) + float64(release.At.Sub(span.From))/float64(span.To.Sub(span.From))),
-					"Release of " + r.releaseName(release)})
+				steps := float64(i) + float64(release.At.Sub(span.From))/float64(span.To.Sub(span.From))
+				list = append(list, htmlpage.Mark{At: steps, Text: "Release of " + r.releaseName(release)})
 			}
 		}
 	}
@@ -178,6 +125,8 @@ func (r *Report) releaseMarks(row *Row, x func(steps float64) float64) (list []m
 func (r *Report) releaseName(release Release) string {
 	return release.Bot + " on " + release.At.In(r.Period.From.Location()).Format(momentLayout)
 }
+
+const maxLegendReleases = 5
 
 // releaseLegend names the latest releases in the period. It returns "" if there were none.
 func (r *Report) releaseLegend() string {
@@ -291,34 +240,16 @@ func formatCompact(v float64) string {
 	return strconv.FormatFloat(v+0, 'g', 3, 64) + suffix
 }
 
-// sparkline is a small line without axes. Its path is in a box of 100 by 20 units.
-type sparkline struct{ Path, Tooltip string }
-
 // sparkline returns the sparkline of a row, or nil if there is nothing to draw.
-func (r *Report) sparkline(row *Row) *sparkline {
+func (r *Report) sparkline(row *Row) *htmlpage.Sparkline {
 	values, lowest, highest := r.chartValues(row)
 	if values == nil || lowest == highest { // A short, flat line would look like the dash of a missing value.
 		return nil
 	}
-	var path strings.Builder
-	var lines []string
 	height := max(highest-lowest, minRelativeRange*math.Abs(highest))
 	if row.Unit == collectors.UnitRatio {
 		bottom, top := row.sample.axisOfRate(lowest, highest)
 		height = max(height, top-bottom)
 	}
-	for i, v := range values {
-		lines = append(lines, r.stepText(row, i, v))
-		if !isKnown(v) {
-			continue
-		}
-		x := 100 * i / (len(values) - 1)
-		y := roundToTenth(10 - 16*(v-(lowest+highest)/2)/height)
-		if i > 0 && isKnown(values[i-1]) {
-			fmt.Fprintf(&path, "L%d %g", x, y)
-		} else {
-			fmt.Fprintf(&path, "M%d %gh0", x, y) // The empty line makes a single value visible as a dot.
-		}
-	}
-	return &sparkline{path.String(), strings.Join(lines, "\n")}
+	return htmlpage.NewSparkline(r.chartSteps(row, values), (lowest+highest)/2, height)
 }

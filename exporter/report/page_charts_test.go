@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -85,10 +86,10 @@ func TestChartPlacesBarsDatesAndReleases(t *testing.T) {
 	r.Releases = []Release{{"shop", inDecember(15.75)}}
 	c := r.chart(&Row{KPI: "Cost", Unit: collectors.UnitMoney, Previous: 99, ChartValues: []float64{0, 3, 0, 6, 1, 2, 0}})
 	assert.Equal(t, "Cost by day. The lowest value is 0.00 (Wed 16 Dec 2026), and the highest is 6.00 (Thu 17 Dec 2026).", c.Description)
-	assert.Equal(t, []mark{{114, "0"}, {80.7, "2"}, {47.3, "4"}, {14, "6"}}, c.Values)
-	assert.Equal(t, []mark{{18.14, "14 Dec"}, {42.71, "16 Dec"}, {67.29, "18 Dec"}, {91.86, "20 Dec"}}, c.Dates)
-	assert.Equal(t, []mark{{33.5, "Release of shop on 15 December 2026, 18:00"}}, c.Releases)
-	assert.Equal(t, chartPoint{Left: 73.43, Width: 12.3, BarLeft: 75.27, BarWidth: 8.6, X: 79.57, Y: 80.7, Height: 33.3,
+	assert.Equal(t, []htmlpage.Mark{{At: 114, Text: "0"}, {At: 80.7, Text: "2"}, {At: 47.3, Text: "4"}, {At: 14, Text: "6"}}, c.Values)
+	assert.Equal(t, []htmlpage.Mark{{At: 18.14, Text: "14 Dec"}, {At: 42.71, Text: "16 Dec"}, {At: 67.29, Text: "18 Dec"}, {At: 91.86, Text: "20 Dec"}}, c.Dates)
+	assert.Equal(t, []htmlpage.Mark{{At: 33.5, Text: "Release of shop on 15 December 2026, 18:00"}}, c.Releases)
+	assert.Equal(t, htmlpage.ChartPoint{Left: 73.43, Width: 12.3, BarLeft: 75.27, BarWidth: 8.6, X: 79.57, Y: 80.7, Height: 33.3,
 		Known: true, Incomplete: true, Tooltip: "Sat 19 Dec 2026: 2.00 (incomplete)"}, c.Steps[5])
 	assert.False(t, c.Steps[6].Known, "a 0 after the end of the data")
 	assert.Empty(t, c.Segments)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -15,18 +16,12 @@ type ChatsCommand func(of Pair, span timetext.TimeRange) string
 // FeedbackTypes lists the mixes of ratings by which chats can be exported.
 var FeedbackTypes = metric.EnumLabel[session.RatingSummary]("mix").Values
 
-// chatsExport tells readers how to get the chats of a feedback type, because the page must not show chat IDs.
-type chatsExport struct {
-	Types   string // the values of --feedback
-	Command string // may be empty
-}
-
 // chatsExport returns nil unless the KPIs belong to the feedback module.
-func (b *pageBuilder) chatsExport(kpis [][]Row) *chatsExport {
+func (b *pageBuilder) chatsExport(kpis [][]Row) *htmlpage.ChatsExport {
 	if rowsOfKPI(kpis, "Negative feedback") == nil { // spelled out, so that this package compiles without the feedback module
 		return nil
 	}
-	export := &chatsExport{Types: strings.Join(FeedbackTypes, ", ")}
+	export := &htmlpage.ChatsExport{Types: strings.Join(FeedbackTypes, ", ")}
 	if b.Chats != nil {
 		export.Command = b.Chats(b.filter, b.Period.TimeRange)
 	}

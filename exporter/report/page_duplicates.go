@@ -1,8 +1,6 @@
 package report
 
 import (
-	"slices"
-
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
@@ -22,14 +20,3 @@ func (b *pageBuilder) isDuplicateKPI(row *Row) bool {
 
 // isDuplicateTable reports whether a table only combines two lists that the page shows.
 func isDuplicateTable(t *Table) bool { return t.Title == "Devices and browsers" }
-
-// dropDuplicateCharts removes the charts that the overview already has from the sections.
-func (p *pageData) dropDuplicateCharts() {
-	drawn := slices.Concat(p.Overview.Charts, p.Overview.WorseCharts)
-	for i := range p.Sections {
-		s := &p.Sections[i]
-		if s.Chart != nil && slices.ContainsFunc(drawn, func(c *chart) bool { return c.Title == s.Chart.Title }) {
-			s.Chart = nil
-		}
-	}
-}

@@ -9,13 +9,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 const monday, tuesday, saturday, sunday = 0, 1, 5, 6
 
 // heatmapOf returns the heatmap of a period in Rome that has the given messages, and data only in the covered ranges.
-func heatmapOf(t *testing.T, from, to string, messages *[7][24]float64, covered ...timetext.TimeRange) *heatmap {
+func heatmapOf(t *testing.T, from, to string, messages *[7][24]float64, covered ...timetext.TimeRange) *htmlpage.Heatmap {
 	t.Helper()
 	p, err := ParsePeriod(from, to, pageNow, loadZone(t, "Europe/Rome"))
 	require.NoError(t, err)

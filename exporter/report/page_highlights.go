@@ -7,34 +7,29 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 )
 
-// highlight names the largest item of a list, or the worst row of a table.
-type highlight struct {
-	Name, Item, Value, Target string
-	Worse                     bool
-}
-
 // outlierHighlights returns the worst row of each table that has outliers.
-func (b *pageBuilder) outlierHighlights() (list []highlight) {
+func (b *pageBuilder) outlierHighlights() (list []htmlpage.Highlight) {
 	for i := range b.Tables {
 		t := &b.Tables[i]
 		if len(t.Outliers) == 0 {
 			continue
 		}
 		o := t.Outliers[0]
-		list = append(list, highlight{Name: "Worst " + strings.ToLower(t.Columns[0].Name), Item: truncateName(t.Rows[o.Row][0].Text),
+		list = append(list, htmlpage.Highlight{Name: "Worst " + strings.ToLower(t.Columns[0].Name), Item: truncateName(t.Rows[o.Row][0].Text),
 			Value: t.Rows[o.Row][o.Column].Text + " " + strings.ToLower(t.Columns[o.Column].Name), Target: anchor(t.Module), Worse: true})
 	}
 	return list
 }
 
 // highlights returns the busiest hour and the largest items of the lists that readers ask about most.
-func (b *pageBuilder) highlights() []highlight {
+func (b *pageBuilder) highlights() []htmlpage.Highlight {
 	if len(b.By) > 0 {
 		return nil
 	}
-	list := []highlight{
+	list := []htmlpage.Highlight{
 		b.largestItem("Top device", collectors.UsersByDevice.Name, "user", "users"),
 		b.largestItem("Top browser", collectors.UsersByBrowser.Name, "user", "users"),
 		b.busiestHour(),
@@ -42,19 +37,19 @@ func (b *pageBuilder) highlights() []highlight {
 		b.largestItem("Most clicked button", collectors.ClicksByElement.Name, "click", "clicks"),
 		b.largestItem("Agent with most thumbs down", collectors.DislikesByAgent.Name, "thumb down", "thumbs down"),
 	}
-	return slices.DeleteFunc(list, func(h highlight) bool { return h.Item == "" })
+	return slices.DeleteFunc(list, func(h htmlpage.Highlight) bool { return h.Item == "" })
 }
 
 const tiedSuffix = " (tied)"
 
 // busiestHour returns the same hour as the heatmap, or the zero value if there are no messages.
-func (b *pageBuilder) busiestHour() highlight {
+func (b *pageBuilder) busiestHour() htmlpage.Highlight {
 	rows := b.rowsOf(collectors.MessagesByHour.Name)
 	if rows == nil || b.traffic == nil {
-		return highlight{}
+		return htmlpage.Highlight{}
 	}
 	hour, most := b.traffic.busiestHour()
-	h := highlight{Name: "Busiest hour", Item: fmt.Sprintf("%02d:00", hour), Value: most.describe(), Target: anchor(rows[0].Module)}
+	h := htmlpage.Highlight{Name: "Busiest hour", Item: fmt.Sprintf("%02d:00", hour), Value: most.describe(), Target: anchor(rows[0].Module)}
 	for later := hour + 1; later < 24; later++ {
 		if b.traffic.ofHour(later).messages == most.messages {
 			h.Item += tiedSuffix
@@ -66,21 +61,21 @@ func (b *pageBuilder) busiestHour() highlight {
 
 // largestItem returns the largest item of a KPI that is a list, or the zero value if the list is empty. The last two arguments are the
 // singular and the plural of what the KPI counts.
-func (b *pageBuilder) largestItem(name, kpi, one, many string) highlight {
+func (b *pageBuilder) largestItem(name, kpi, one, many string) htmlpage.Highlight {
 	rows := b.rowsOf(kpi)
 	if len(rows) == 0 || b.isEmptyModule(rows[0].Module) {
-		return highlight{}
+		return htmlpage.Highlight{}
 	}
 	top := slices.MaxFunc(rows, func(x, y Row) int { return cmp.Compare(x.Value, y.Value) })
 	neverReported := len(rows) == 1 && top.Item == "unknown" // as with a bot that sends no device
 	if top.Item == "" || neverReported || !(top.Value > 0) {
-		return highlight{}
+		return htmlpage.Highlight{}
 	}
 	unit := many
 	if top.Value == 1 {
 		unit = one
 	}
-	h := highlight{Name: name, Item: top.Item, Value: FormatValue(top.Unit, top.Value) + " " + unit, Target: anchor(top.Module)}
+	h := htmlpage.Highlight{Name: name, Item: top.Item, Value: FormatValue(top.Unit, top.Value) + " " + unit, Target: anchor(top.Module)}
 	for i := range b.Tables { // A table has the title of a button without its type and destination.
 		if t := &b.Tables[i]; t.Module == top.Module && len(t.Rows) > 0 && strings.HasPrefix(top.Item, t.Rows[0][0].Text+", ") {
 			h.Item = t.Rows[0][0].Text

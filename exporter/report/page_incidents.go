@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math"
 	"slices"
+
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 )
 
 // episode holds the changes of one bot that happened at about the same time, which are probably effects of one incident.
@@ -109,20 +111,12 @@ func (t *timeline) during(c *change, steps stepRange) *change {
 	return &moved
 }
 
-// incidentView is an episode in a changeList.
-type incidentView struct {
-	Bot, When string
-	URL       string // the bot's report on that time; may be empty
-	Release   string // may be empty
-	Entries   []changeEntry
-}
-
-func (b *pageBuilder) incidentView(e episode, verdict string) incidentView {
+func (b *pageBuilder) incidentView(e episode, verdict string) htmlpage.Incident {
 	first := e.changes[0]
-	v := incidentView{Bot: first.botName(), When: b.describe(e.steps), Release: b.releasesAtStart(first.bot(), e.steps)}
+	v := htmlpage.Incident{Bot: first.botName(), When: b.describe(e.steps), Release: b.releasesAtStart(first.bot(), e.steps)}
 	if b.controls != nil {
-		v.URL = b.requestOf(first.bot(), e.steps).url("")
-		if v.URL == b.controls.request.url("") {
+		v.URL = b.requestOf(first.bot(), e.steps).URL("")
+		if v.URL == b.controls.Request.URL("") {
 			v.URL = ""
 		}
 	}

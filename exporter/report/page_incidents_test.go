@@ -13,6 +13,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -42,12 +43,12 @@ func changeOfWeek(bot, kpi string, worstDays ...int) change {
 }
 
 // incidentsOfWeek returns the incidents on the page of the week from 14 December.
-func incidentsOfWeek(request Controls, releases []Release, changes ...change) []incidentView {
+func incidentsOfWeek(request htmlpage.Controls, releases []Release, changes ...change) []htmlpage.Incident {
 	r := weekReport(&Result{})
 	r.timeline = newTimeline(r.Period, Day)
 	r.Releases = releases
 	request.Now = pageNow
-	return newPageBuilder(r, request.view(r.Period.TimeRange)).changeList("", "", changeGroup{changes: changes}).Incidents
+	return newPageBuilder(r, newForm(request, r.Period.TimeRange)).changeList("", "", changeGroup{changes: changes}).Incidents
 }
 
 func TestChangesOfOneIncidentShareAHeading(t *testing.T) {
@@ -82,7 +83,7 @@ func TestChangesOfOneIncidentShareAHeading(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got []string
-			for _, incident := range incidentsOfWeek(Controls{}, nil, c.changes...) {
+			for _, incident := range incidentsOfWeek(htmlpage.Controls{}, nil, c.changes...) {
 				var names []string
 				for _, entry := range incident.Entries {
 					if entry.HasOwnTime {
@@ -150,7 +151,7 @@ func TestRowKeepsItsOwnDateIfTheHeadingWouldHideTheChange(t *testing.T) {
 	brief := changeOnDays("shop", "B", 17, 17)
 	brief.Value = 0.4
 	brief.Previous = 0.2 // The days of the heading have 15%.
-	entry := incidentsOfWeek(Controls{}, nil, changeOnDays("shop", "A", 17, 20), brief)[0].Entries[1]
+	entry := incidentsOfWeek(htmlpage.Controls{}, nil, changeOnDays("shop", "A", 17, 20), brief)[0].Entries[1]
 	assert.True(t, entry.HasOwnTime)
 	assert.Equal(t, "40.0% on Thursday, 17 December", entry.Value+" "+entry.When)
 }
@@ -167,22 +168,22 @@ func TestIncidentNamesTheReleasesAtItsStart(t *testing.T) {
 		"of another bot":     {[]Release{{"bank", inDecember(17)}}, ""},
 		"several candidates": {[]Release{{"shop", inDecember(16.75)}, {"shop", inDecember(17.5)}}, "2 releases from 16 December, 18:00 to 17 December, 12:00"},
 	} {
-		assert.Equal(t, c.want, incidentsOfWeek(Controls{}, c.releases, changeOnDays("shop", "A", 17, 20))[0].Release, name)
+		assert.Equal(t, c.want, incidentsOfWeek(htmlpage.Controls{}, c.releases, changeOnDays("shop", "A", 17, 20))[0].Release, name)
 	}
 }
 
 func TestChangeOfTheWholePeriodLinksToItsBotUnlessThatIsThisPage(t *testing.T) {
 	week := changeOfWeek("shop", "A")
-	assert.Equal(t, "report?bot=shop&from=7d", incidentsOfWeek(Controls{From: "7d"}, nil, week)[0].URL)
-	assert.Empty(t, incidentsOfWeek(Controls{From: "7d", Bot: "shop"}, nil, week)[0].URL)
+	assert.Equal(t, "report?bot=shop&from=7d", incidentsOfWeek(htmlpage.Controls{From: "7d"}, nil, week)[0].URL)
+	assert.Empty(t, incidentsOfWeek(htmlpage.Controls{From: "7d", Bot: "shop"}, nil, week)[0].URL)
 }
 
 func TestIncidentOfHoursLinksToThoseHours(t *testing.T) {
 	zone := loadZone(t, "Asia/Kolkata")
 	r := &Report{Period: PeriodOf(inDecember(14), inDecember(14), zone), result: &Result{}}
 	r.timeline = newTimeline(r.Period, hour)
-	request := newPageBuilder(r, Controls{Now: pageNow}.view(r.Period.TimeRange)).requestOf("shop", stepRange{12, 17})
-	address, err := url.Parse(request.url(""))
+	request := newPageBuilder(r, newForm(htmlpage.Controls{Now: pageNow}, r.Period.TimeRange)).requestOf("shop", stepRange{12, 17})
+	address, err := url.Parse(request.URL(""))
 	require.NoError(t, err)
 	opened, err := ParsePeriod(address.Query().Get("from"), address.Query().Get("to"), pageNow, zone)
 	require.NoError(t, err)

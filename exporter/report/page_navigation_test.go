@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -25,7 +26,7 @@ func TestChartStepLinksToItsDays(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := chartedReport(t, fixedSource{"Chats": {"": {5, 5, 2, 3}}}, c.from, c.to)
-			controls := Controls{From: c.from, To: c.to, Channel: "web", Now: pageNow}.view(r.Period.requested)
+			controls := newForm(htmlpage.Controls{From: c.from, To: c.to, Channel: "web", Now: pageNow}, r.Period.requested)
 			row := findRow(t, r.Rows, "Chats")
 			row.Group = c.group
 			chart := newPageBuilder(r, controls).chart(&row)
@@ -38,9 +39,9 @@ func TestChartStepLinksToItsDays(t *testing.T) {
 
 func TestChannelsOfABotHaveTheValuesOfTheirOwnPages(t *testing.T) {
 	period := parsePeriod(t, "2026-03-30", "2026-04-02")
-	firstTable := func(bot, channel string) tableView {
+	firstTable := func(bot, channel string) htmlpage.Table {
 		r := makeCharted(t, simulatedHistory(t), Options{Period: period, Bot: bot, Channel: channel})
-		return r.page(Controls{Bot: bot, Now: pageNow}.view(period.requested)).Overview.Tables[0]
+		return r.page(newForm(htmlpage.Controls{Bot: bot, Now: pageNow}, period.requested)).Overview.Tables[0]
 	}
 	assert.Equal(t, "Bots", firstTable("", "").Title)
 	channels := firstTable("shop", "")
@@ -51,8 +52,8 @@ func TestChannelsOfABotHaveTheValuesOfTheirOwnPages(t *testing.T) {
 		assert.Equal(t, "report?bot=shop&channel="+name.Text, name.URL)
 		own := firstTable("shop", name.Text)
 		for _, kpi := range []string{"Unique users", "Chats", "Containment rate", "Chat handover rate"} {
-			want := own.Rows[0].Cells[slices.Index(own.Columns, TableColumn{Name: kpi})]
-			got := row.Cells[slices.Index(channels.Columns, TableColumn{Name: kpi})]
+			want := own.Rows[0].Cells[slices.Index(own.Columns, htmlpage.Column{Name: kpi})]
+			got := row.Cells[slices.Index(channels.Columns, htmlpage.Column{Name: kpi})]
 			assert.Equal(t, want.Text, got.Text, "%s of %s", kpi, name.Text)
 		}
 	}

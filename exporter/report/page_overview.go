@@ -4,34 +4,16 @@ import (
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 )
-
-// overview is the first part of the page.
-type overview struct {
-	Cards       []card
-	Changes     []changeList
-	Highlights  []highlight
-	Charts      []*chart
-	WorseCharts []*chart    // the charts to which "What got worse" links, except those in Charts
-	Releases    string      // the legend of the release marks
-	Tables      []tableView // the tables of the summary, such as the alerts and the bots
-}
-
-// card shows a main KPI. It has several figures if the KPI is a list or the report is grouped.
-type card struct {
-	Name, Hint, Target string
-	Note               string // a caveat that must be read with the figures
-	Figures            []figure
-	More               int // the number of figures that only the KPI's section shows
-}
 
 const (
 	maxCardFigures    = 3
 	maxOverviewCharts = 6
 )
 
-func (b *pageBuilder) overview() *overview {
-	o := &overview{Highlights: append(b.outlierHighlights(), b.highlights()...), Releases: b.releaseLegend()}
+func (b *pageBuilder) overview() *htmlpage.Overview {
+	o := &htmlpage.Overview{Highlights: append(b.outlierHighlights(), b.highlights()...), Releases: b.releaseLegend()}
 	for _, rows := range b.kpis {
 		if !rows[0].primary {
 			continue
@@ -75,10 +57,10 @@ func rowsOfKPI(kpis [][]Row, name string) []Row {
 	return nil
 }
 
-func (b *pageBuilder) card(rows []Row) card {
+func (b *pageBuilder) card(rows []Row) htmlpage.Card {
 	figures := b.figures(rows)
 	shown := min(len(figures), maxCardFigures)
-	c := card{Name: rows[0].KPI, Hint: rows[0].description, Figures: figures[:shown], More: len(figures) - shown}
+	c := htmlpage.Card{Name: rows[0].KPI, Hint: rows[0].description, Figures: figures[:shown], More: len(figures) - shown}
 	if rows[0].isOf(collectors.Containment.Name) {
 		c.Note = b.containmentNote()
 	}
@@ -89,7 +71,7 @@ func (b *pageBuilder) card(rows []Row) card {
 }
 
 // summaryTable returns the view of a table of the summary. On a served page, the name of a bot links to its own page.
-func (b *pageBuilder) summaryTable(t *Table) tableView {
+func (b *pageBuilder) summaryTable(t *Table) htmlpage.Table {
 	if t.ofBots && b.channels != nil { // The row of the only bot would repeat the cards.
 		return b.channelView()
 	}
@@ -97,7 +79,7 @@ func (b *pageBuilder) summaryTable(t *Table) tableView {
 	if t.ofBots && b.controls != nil {
 		for i := range v.Rows {
 			name := &v.Rows[i].Cells[0]
-			name.URL = b.controls.urlOfBot(name.Text)
+			name.URL = b.controls.URLOfBot(name.Text)
 		}
 	}
 	return v

@@ -7,59 +7,28 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 )
 
 // pageBuilder converts a report to the input of the page's templates.
 type pageBuilder struct {
 	*Report
-	controls *controlsView
+	controls *htmlpage.Form
 	compared bool           // the page shows previous values and changes
 	kpis     [][]Row        // the rows of each KPI
 	traffic  *weeklyTraffic // nil if there are no messages
 	tables   int            // the number of tables so far, for their IDs
 }
 
-func newPageBuilder(r *Report, controls *controlsView) *pageBuilder {
+func newPageBuilder(r *Report, controls *htmlpage.Form) *pageBuilder {
 	return &pageBuilder{Report: r, controls: controls, compared: r.isCompared(), kpis: r.rowsByKPI(), traffic: r.weeklyTraffic()}
-}
-
-// section is the part of the page that shows one module.
-type section struct {
-	ID, Title   string
-	Compared    bool // the figures have a previous value and a change
-	Figures     []figure
-	Remarks     []definition // tell the figures apart that seem to contradict each other
-	Chart       *chart
-	Stacked     bool // the chart is below the figures rather than next to them
-	Heatmap     *heatmap
-	Tables      []tableView
-	Export      *chatsExport
-	Omissions   []string // see omissionNotes
-	Definitions []definition
 }
 
 const maxStackedFigures = 2
 
-type definition struct{ Name, Text string }
-
-// figure is a value of a KPI with its change.
-type figure struct {
-	ID, Name, Label string // Label names the group or the list item, if there is one
-	Hint, Note      string // Hint is a tooltip, whereas Note is always visible
-	Value, Previous string
-	Change          changeView
-	Sparkline       *sparkline
-}
-
-// changeView is a change from the previous period.
-type changeView struct {
-	Text      string
-	Direction string // "up", "down" or ""
-	Verdict   string // "better" or "worse" if the change is statistically significant, and "" otherwise
-}
-
-func newChangeView(row *Row, verdict string) changeView {
-	c := changeView{Text: row.change(), Verdict: verdict}
+func newChangeView(row *Row, verdict string) htmlpage.Change {
+	c := htmlpage.Change{Text: row.change(), Verdict: verdict}
 	if amount := row.difference().amount; amount > 0 {
 		c.Direction = "up"
 	} else if amount < 0 {
@@ -78,7 +47,7 @@ func anchor(name string) string {
 func kpiAnchor(name string) string { return "kpi-" + anchor(name) }
 
 // sections returns a section for each module that has data.
-func (b *pageBuilder) sections() (list []section) {
+func (b *pageBuilder) sections() (list []htmlpage.Section) {
 	for _, m := range b.catalog {
 		kpis := kpisOfModule(b.kpis, m.Title)
 		kpis = slices.DeleteFunc(kpis, func(rows []Row) bool { return b.isDuplicateKPI(&rows[0]) })
@@ -91,12 +60,12 @@ func (b *pageBuilder) sections() (list []section) {
 	return list
 }
 
-func (b *pageBuilder) section(module string, kpis [][]Row) section {
-	s := section{ID: anchor(module), Title: module, Compared: b.compared, Export: b.chatsExport(kpis), Omissions: omissionNotes(kpis)}
+func (b *pageBuilder) section(module string, kpis [][]Row) htmlpage.Section {
+	s := htmlpage.Section{ID: anchor(module), Title: module, Compared: b.compared, Export: b.chatsExport(kpis), Omissions: omissionNotes(kpis)}
 	for _, rows := range kpis {
 		first := &rows[0]
 		if first.description != "" && !first.unknown() {
-			s.Definitions = append(s.Definitions, definition{first.KPI, first.description})
+			s.Definitions = append(s.Definitions, htmlpage.Definition{Name: first.KPI, Text: first.description})
 		}
 		switch {
 		case hasNoValues(rows):
@@ -105,7 +74,7 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 		case first.Item == "":
 			s.Figures = append(s.Figures, b.figures(rows)...)
 			if k := b.kpiOf(first); k != nil && k.Remark != "" && !first.unknown() {
-				s.Remarks = append(s.Remarks, definition{first.KPI, k.Remark})
+				s.Remarks = append(s.Remarks, htmlpage.Definition{Name: first.KPI, Text: k.Remark})
 			}
 		case !b.inTable(first, b.Tables):
 			s.Tables = append(s.Tables, b.listTable(rows))
@@ -119,8 +88,8 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 		// The note of a table that may be truncated must stay visible, unless the table gets its own notes about its ranking.
 		mustShowNote := len(t.Rows) >= maxTableRows && !t.WorstFirst
 		if t.Note != "" && !mustShowNote {
-			if !slices.ContainsFunc(s.Definitions, func(d definition) bool { return d.Text == t.Note }) {
-				s.Definitions = append(s.Definitions, definition{t.Title, t.Note})
+			if !slices.ContainsFunc(s.Definitions, func(d htmlpage.Definition) bool { return d.Text == t.Note }) {
+				s.Definitions = append(s.Definitions, htmlpage.Definition{Name: t.Title, Text: t.Note})
 			}
 			t.Note = ""
 		}
@@ -130,7 +99,7 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 		t.Note = strings.TrimSpace(t.Remark + " " + t.Note)
 		view := b.table(t, len(t.Columns))
 		if module == "Topics" { // A phone shows only the first columns, and CSV and JSON must keep the declared order.
-			view.startWith("Containment rate")
+			view.StartWith("Containment rate")
 		}
 		s.Tables = append(s.Tables, view)
 	}
@@ -140,22 +109,9 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 	return s
 }
 
-// startWith moves a column, together with the columns after it, right behind the names of the rows.
-func (v *tableView) startWith(column string) {
-	at := slices.Index(v.Columns, TableColumn{Name: column})
-	if at < 0 {
-		return
-	}
-	v.Columns = slices.Concat(v.Columns[:1], v.Columns[at:], v.Columns[1:at])
-	for i := range v.Rows {
-		cells := v.Rows[i].Cells
-		v.Rows[i].Cells = slices.Concat(cells[:1], cells[at:], cells[1:at])
-	}
-}
-
 // leadChart returns the chart of a section's main KPI. That is its first primary KPI, or else its first rate or score, because
 // counts mostly follow the traffic. It skips the KPIs that have nothing to draw.
-func (b *pageBuilder) leadChart(kpis [][]Row) *chart {
+func (b *pageBuilder) leadChart(kpis [][]Row) *htmlpage.Chart {
 	primary := slices.DeleteFunc(slices.Clone(kpis), func(rows []Row) bool { return !rows[0].primary })
 	rates := slices.DeleteFunc(slices.Clone(kpis), func(rows []Row) bool { return !rows[0].isRateOrScore() })
 	for _, rows := range slices.Concat(primary, rates, kpis) {
@@ -167,7 +123,7 @@ func (b *pageBuilder) leadChart(kpis [][]Row) *chart {
 }
 
 // chartOf returns the trend chart of a KPI. It returns nil if there is nothing to draw, or if the KPI is a list or has several rows.
-func (b *pageBuilder) chartOf(rows []Row) *chart {
+func (b *pageBuilder) chartOf(rows []Row) *htmlpage.Chart {
 	if len(rows) != 1 || rows[0].Item != "" {
 		return nil
 	}
@@ -175,11 +131,11 @@ func (b *pageBuilder) chartOf(rows []Row) *chart {
 }
 
 // figures returns a figure for each row of a KPI.
-func (b *pageBuilder) figures(rows []Row) []figure {
-	list := make([]figure, len(rows))
+func (b *pageBuilder) figures(rows []Row) []htmlpage.Figure {
+	list := make([]htmlpage.Figure, len(rows))
 	for i := range rows {
 		row := &rows[i]
-		list[i] = figure{Name: row.KPI, Label: row.label(), Hint: rows[0].description, Sparkline: b.sparkline(row),
+		list[i] = htmlpage.Figure{Name: row.KPI, Label: row.label(), Hint: rows[0].description, Sparkline: b.sparkline(row),
 			Value: FormatValue(row.Unit, row.Value), Previous: FormatValue(row.Unit, row.Previous),
 			Change: newChangeView(row, b.verdict(row))}
 	}
@@ -201,7 +157,7 @@ func zeroIfUnknown(v float64) float64 {
 }
 
 // listTable returns the table of a KPI that is a list, ordered by group. Items without a natural order are sorted by size.
-func (b *pageBuilder) listTable(rows []Row) tableView {
+func (b *pageBuilder) listTable(rows []Row) htmlpage.Table {
 	t := comparisonTable(rows[0].KPI, b.compared)
 	rows = slices.Clone(rows)
 	ranked := slices.ContainsFunc(rows, func(row Row) bool { return row.rank > 0 })

@@ -2,13 +2,12 @@ package report
 
 import (
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 )
 
 const (
@@ -16,56 +15,21 @@ const (
 	visibleRows = 6   // the rows that a long table shows until it is expanded
 	maxListRows = 200 // the rows that a table has at most, which limits the size of the page
 
-	maxNarrowColumns = 4 // see tableView.Width
+	maxNarrowColumns = 4 // see htmlpage.Table.Width
 	maxWideColumns   = 6
-	maxUnbrokenWord  = 24 // characters
 )
-
-// tableView is the input of the template "table".
-type tableView struct {
-	ID, Title, Note string
-	Columns         []TableColumn
-	Rows            []rowView
-	Sortable        bool
-	Expandable      bool   // some rows are hidden until the table is expanded
-	Width           string // "wide" if the table needs two thirds of a large screen, "full" if it needs all of it, and "" otherwise
-}
-
-type rowView struct {
-	ID     string
-	Named  bool // "What got worse" names the row
-	Cells  []cellView
-	Folded bool // the row is hidden until the table is expanded
-}
-
-type cellView struct {
-	Text, URL string
-	IsText    bool
-	Worse     bool    // the value is significantly worse than in the other rows
-	Value     string  // the number to sort by; empty if it is unknown
-	Previous  string  // the previous value, if the cell holds a change
-	Bar       float64 // the length of the bar, in percent of the cell's width
-}
-
-var upToSeparator = regexp.MustCompile(`[^/_]*[/_]+|[^/_]+`)
-
-// Pieces splits the text at the best places for a line break, if it has a word that would make the table too wide for a phone.
-// Otherwise, it returns nil, and no word is broken.
-func (c cellView) Pieces() []string {
-	if !slices.ContainsFunc(strings.Fields(c.Text), func(word string) bool { return utf8.RuneCountInString(word) > maxUnbrokenWord }) {
-		return nil
-	}
-	return upToSeparator.FindAllString(c.Text, -1)
-}
 
 // table returns the view of a table whose columns up to the index lastRanked hold values that readers compare between rows. The first
 // numeric column among them gets bars. A row that has the largest value of such a column is never folded away, unless the table lists
 // the worst rows first. Such a table keeps its outliers instead.
-func (b *pageBuilder) table(t Table, lastRanked int) tableView {
+func (b *pageBuilder) table(t Table, lastRanked int) htmlpage.Table {
 	b.tables++
 	rows := t.Rows[:min(len(t.Rows), maxListRows)]
-	v := tableView{ID: "table-" + strconv.Itoa(b.tables), Title: t.Title, Columns: t.Columns, Sortable: len(rows) > 1 && !t.fixedOrder,
+	v := htmlpage.Table{ID: "table-" + strconv.Itoa(b.tables), Title: t.Title, Sortable: len(rows) > 1 && !t.fixedOrder,
 		Note: strings.TrimSpace(t.Note + " " + truncationNote("first rows", len(rows), len(t.Rows)))}
+	for _, c := range t.Columns {
+		v.Columns = append(v.Columns, htmlpage.Column{Name: c.Name, IsText: c.IsText})
+	}
 	largest := make([]float64, len(t.Columns))
 	leaders := map[int]bool{}
 	for column := range min(lastRanked+1, len(t.Columns)) {
@@ -87,14 +51,14 @@ func (b *pageBuilder) table(t Table, lastRanked int) tableView {
 	barColumn := slices.IndexFunc(t.Columns, func(c TableColumn) bool { return !c.IsText })
 	for i, row := range rows {
 		// The control that expands a table takes as much room as a row, so it never hides a single row.
-		view := rowView{Folded: i >= visibleRows && len(rows) > visibleRows+1 && !leaders[i]}
+		view := htmlpage.Row{Folded: i >= visibleRows && len(rows) > visibleRows+1 && !leaders[i]}
 		if t.rowIDs != nil {
 			view.ID = t.rowIDs[i]
 			view.Named = b.isLocation(view.ID)
 			view.Folded = view.Folded && !view.Named
 		}
 		for column, cell := range row {
-			c := cellView{Text: cell.Text, IsText: t.Columns[column].IsText}
+			c := htmlpage.Cell{Text: cell.Text, IsText: t.Columns[column].IsText}
 			if !t.fixedOrder {
 				c.Value = formatPlain(cell.Value)
 			}
@@ -114,7 +78,7 @@ func (b *pageBuilder) table(t Table, lastRanked int) tableView {
 		if len(t.changes) > 1 {
 			name = c.column + " change"
 		}
-		v.addChangeColumn(name, c)
+		addChangeColumn(&v, name, c)
 	}
 	switch {
 	case len(v.Columns) > maxWideColumns:
@@ -151,4 +115,23 @@ func replacesList(module *collectors.Module, d *collectors.Breakdown, list *coll
 	}
 	return list.GroupBy[0].Name == d.Dimensions[0].Label.Name && !slices.ContainsFunc(d.Dimensions[1:], startsList) &&
 		slices.ContainsFunc(d.Columns, func(c collectors.Column) bool { return c.KPI.Description == list.Description })
+}
+
+// addChangeColumn inserts a column after the column that changed, unless no change is known.
+func addChangeColumn(v *htmlpage.Table, name string, c columnChange) {
+	after := slices.IndexFunc(v.Columns, func(column htmlpage.Column) bool { return column.Name == c.column })
+	if after < 0 || !slices.ContainsFunc(c.rows, func(row Row) bool { return row.change() != "" }) {
+		return
+	}
+	column := htmlpage.Column{Name: name, IsMinor: c.rows[0].Unit == collectors.UnitCount}
+	v.Columns = slices.Insert(slices.Clone(v.Columns), after+1, column)
+	for i := range v.Rows {
+		row := &c.rows[i]
+		change := htmlpage.Cell{Text: row.change(), Value: formatPlain(row.difference().amount), Previous: FormatValue(row.Unit, row.Previous)}
+		change.Worse = slices.Contains(c.worse, i)
+		if change.Text != "" && row.Item != "" {
+			change.Text += " in " + row.Item
+		}
+		v.Rows[i].Cells = slices.Insert(v.Rows[i].Cells, after+1, change)
+	}
 }

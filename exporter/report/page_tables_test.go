@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 )
 
 // risingTable returns a table whose last row has the largest values.
@@ -35,7 +36,7 @@ func TestWorstFirstTableKeepsOnlyItsOutliersVisible(t *testing.T) {
 	table.WorstFirst = true
 	table.Outliers = []Outlier{{Row: 7, Column: 1}}
 	rows := new(pageBuilder).table(table, 2).Rows
-	assert.Equal(t, rowView{Cells: []cellView{{Value: "7", Bar: 78.8}, {Value: "7", Worse: true}}}, rows[7])
+	assert.Equal(t, htmlpage.Row{Cells: []htmlpage.Cell{{Value: "7", Bar: 78.8}, {Value: "7", Worse: true}}}, rows[7])
 	assert.True(t, rows[8].Folded)
 }
 
@@ -107,10 +108,10 @@ func TestTableOfBotsShowsTheChangeInContainment(t *testing.T) {
 		"cases of Containment rate": {"large": {1000, 1000}, "small": {10, 10}},
 	}, "2026-12-07", "2026-12-09", "bot")
 	bots := r.page(nil).Overview.Tables[0]
-	column := slices.Index(bots.Columns, TableColumn{Name: "Containment rate change"})
+	column := slices.Index(bots.Columns, htmlpage.Column{Name: "Containment rate change"})
 	require.Positive(t, column)
-	assert.Equal(t, cellView{Text: "-20.0\u202fpp", Value: "-20", Previous: "80.0%", Worse: true}, bots.Rows[0].Cells[column])
-	assert.Equal(t, cellView{Text: "-30.0\u202fpp", Value: "-30", Previous: "80.0%"}, bots.Rows[1].Cells[column])
+	assert.Equal(t, htmlpage.Cell{Text: "-20.0\u202fpp", Value: "-20", Previous: "80.0%", Worse: true}, bots.Rows[0].Cells[column])
+	assert.Equal(t, htmlpage.Cell{Text: "-30.0\u202fpp", Value: "-30", Previous: "80.0%"}, bots.Rows[1].Cells[column])
 }
 
 func TestOnlyVeryLongWordsMayBeBroken(t *testing.T) {
@@ -119,6 +120,6 @@ func TestOnlyVeryLongWordsMayBeBroken(t *testing.T) {
 		"Talk to an operator about my order":    nil,
 		"https://shop.example/account/my_order": {"https://", "shop.example/", "account/", "my_", "order"},
 	} {
-		assert.Equal(t, want, cellView{Text: text}.Pieces(), text)
+		assert.Equal(t, want, htmlpage.Cell{Text: text}.Pieces(), text)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -45,7 +46,7 @@ func simulatedPage(t *testing.T) *Report {
 
 func TestPresetsSelectTheirPeriodsAndKeepTheFilters(t *testing.T) {
 	got := map[string]string{}
-	for _, preset := range (Controls{Bot: "a&b #1", Channel: "web", Now: pageNow}).view(timetext.TimeRange{}).Presets {
+	for _, preset := range newForm(htmlpage.Controls{Bot: "a&b #1", Channel: "web", Now: pageNow}, timetext.TimeRange{}).Presets {
 		address, err := url.Parse(preset.URL)
 		require.NoError(t, err)
 		query := address.Query()
@@ -72,14 +73,14 @@ func TestHeadingNamesEachDateOnce(t *testing.T) {
 
 func TestFormKeepsTheSelection(t *testing.T) {
 	for name, c := range map[string]struct {
-		controls Controls
+		controls htmlpage.Controls
 		want     string
 	}{
-		"default period": {Controls{}, `aria-current="true">Last week<`},
-		"whole days":     {Controls{From: "now/M", To: "now/M"}, `<input type="date" name="to" value="2026-12-31">`},
-		"time of day":    {Controls{From: "2h"}, `<input type="text" name="from" value="2h">`},
-		"invalid value":  {Controls{From: `"><b>`}, `<input type="text" name="from" value="&#34;&gt;&lt;b&gt;">`},
-		"unknown bot":    {Controls{Bot: "gone", Bots: []string{"shop"}}, `<option value="gone" selected>`},
+		"default period": {htmlpage.Controls{}, `aria-current="true">Last week<`},
+		"whole days":     {htmlpage.Controls{From: "now/M", To: "now/M"}, `<input type="date" name="to" value="2026-12-31">`},
+		"time of day":    {htmlpage.Controls{From: "2h"}, `<input type="text" name="from" value="2h">`},
+		"invalid value":  {htmlpage.Controls{From: `"><b>`}, `<input type="text" name="from" value="&#34;&gt;&lt;b&gt;">`},
+		"unknown bot":    {htmlpage.Controls{Bot: "gone", Bots: []string{"shop"}}, `<option value="gone" selected>`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.controls.Now = pageNow
@@ -147,9 +148,10 @@ func TestChartShowsGapsIncompleteStepsAndReleases(t *testing.T) {
 	}
 	assert.Equal(t, []string{"Sun 13 Dec 2026: 60.0%", "Mon 14 Dec 2026: no data", "Tue 15 Dec 2026: 70.0%",
 		"Wed 16 Dec 2026: 80.0% (incomplete)"}, tooltips)
-	assert.Equal(t, []segment{{c.Steps[2], c.Steps[3]}}, c.Segments, "no line crosses the gap")
+	assert.Equal(t, []htmlpage.Segment{{c.Steps[2], c.Steps[3]}}, c.Segments, "no line crosses the gap")
 	assert.Equal(t, "80.0%", c.Previous.Text)
 	require.Len(t, c.Releases, 1)
+	const plotLeft, plotRight = 12.0, 98.0
 	assert.InDelta(t, (plotLeft+plotRight)/2, c.Releases[0].At, 0.01)
 	assert.Contains(t, render(t, r.HTML), "<title>Release of "+html.EscapeString("</title><b>")+" on 15 December 2026, 00:00</title>")
 }

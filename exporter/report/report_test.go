@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"io"
 	"math"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -222,7 +223,9 @@ func TestUntrustedNamesAreEscaped(t *testing.T) {
 		require.True(t, seen["'"+name], name)
 	}
 	require.True(t, seen[names[5]])
-	require.NotContains(t, strings.Replace(render(t, r.HTML), "<script>"+string(pageScript)+"</script>", "", 1), "<script")
+	script, err := os.ReadFile("htmlpage/script.js")
+	require.NoError(t, err)
+	require.NotContains(t, strings.Replace(render(t, r.HTML), "<script>"+string(script)+"</script>", "", 1), "<script")
 	require.NotContains(t, render(t, r.Table), "\u202e")
 }
 

@@ -73,25 +73,6 @@ func (r *Report) botChanges(t *Table) (list []columnChange) {
 	return list
 }
 
-// addChangeColumn inserts a column after the column that changed, unless no change is known.
-func (v *tableView) addChangeColumn(name string, c columnChange) {
-	after := slices.IndexFunc(v.Columns, func(column TableColumn) bool { return column.Name == c.column })
-	if after < 0 || !slices.ContainsFunc(c.rows, func(row Row) bool { return row.change() != "" }) {
-		return
-	}
-	column := TableColumn{Name: name, IsMinor: c.rows[0].Unit == collectors.UnitCount}
-	v.Columns = slices.Insert(slices.Clone(v.Columns), after+1, column)
-	for i := range v.Rows {
-		row := &c.rows[i]
-		change := cellView{Text: row.change(), Value: formatPlain(row.difference().amount), Previous: FormatValue(row.Unit, row.Previous)}
-		change.Worse = slices.Contains(c.worse, i)
-		if change.Text != "" && row.Item != "" {
-			change.Text += " in " + row.Item
-		}
-		v.Rows[i].Cells = slices.Insert(v.Rows[i].Cells, after+1, change)
-	}
-}
-
 // rowAnchor returns the element ID of a table's row, which is the same on the page of each bot. It is a hash, because different
 // names can have the same anchor.
 func rowAnchor(table, labels string) string {

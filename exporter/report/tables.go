@@ -37,9 +37,8 @@ type Table struct {
 
 // TableColumn describes a column of a Table.
 type TableColumn struct {
-	Name    string
-	IsText  bool // the column holds names rather than numbers
-	IsMinor bool // a phone hides the column if the table is wide
+	Name   string
+	IsText bool // the column holds names rather than numbers
 }
 
 // Cell is one value of a Table.

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -23,7 +24,7 @@ func TestProgressPageReloadsIfItsAddressHasAFragment(t *testing.T) {
 			var requests atomic.Int32
 			mux := http.NewServeMux()
 			mux.HandleFunc("/report", func(w http.ResponseWriter, _ *http.Request) {
-				controls, title := report.Controls{Bot: "a&b", Channel: "web", Now: time.Now()}, "Finished"
+				controls, title := htmlpage.Controls{Bot: "a&b", Channel: "web", Now: time.Now()}, "Finished"
 				if requests.Add(1) <= 2 {
 					w.Header().Set("Refresh", "0")
 					controls.InProgress, title = true, "Calculating the report"

@@ -19,6 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
@@ -59,10 +60,10 @@ type reportHandler struct {
 func (r *Reporter) Handler(e Engine) http.Handler { return reportHandler{r, e} }
 
 func (h reportHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	w.Header().Set("Content-Security-Policy", report.ContentSecurityPolicy)
+	w.Header().Set("Content-Security-Policy", htmlpage.ContentSecurityPolicy)
 	w.Header().Set("Cache-Control", "no-store")
 	q, err := parseReportRequest(r)
-	if target := report.URLOfForm(r.URL.Query()); err == nil && target != "" {
+	if target := htmlpage.URLOfForm(r.URL.Query()); err == nil && target != "" {
 		w.Header().Set("Location", target) // http.Redirect would make the path absolute, which fails behind a proxy with a path prefix.
 		w.WriteHeader(http.StatusSeeOther)
 		return
@@ -175,8 +176,8 @@ func parseReportRequest(r *http.Request) (reportRequest, error) {
 
 // controls returns the state of the page's picker. Its menus list the bots and channels that the
 // exporter has counted.
-func (s selection) controls(e Engine, zone *time.Location) report.Controls {
-	c := report.Controls{From: s.from, To: s.to, Bot: s.bot, Channel: s.channel, Now: time.Now().In(zone)}
+func (s selection) controls(e Engine, zone *time.Location) htmlpage.Controls {
+	c := htmlpage.Controls{From: s.from, To: s.to, Bot: s.bot, Channel: s.channel, Now: time.Now().In(zone)}
 	e.Read(func(set *collectors.Set) {
 		c.Bots, _ = set.Bots()
 		c.Channels, _ = set.Channels()

@@ -24,6 +24,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
@@ -145,7 +146,7 @@ func TestReportFormatsShareOneCalculation(t *testing.T) {
 			require.Equal(t, contentTypes[format], w.Header().Get("Content-Type"))
 			require.Equal(t, disposition, w.Header().Get("Content-Disposition"))
 			require.Equal(t, "no-store", w.Header().Get("Cache-Control"))
-			require.Equal(t, report.ContentSecurityPolicy, w.Header().Get("Content-Security-Policy"))
+			require.Equal(t, htmlpage.ContentSecurityPolicy, w.Header().Get("Content-Security-Policy"))
 		}
 		require.EqualValues(t, 1, s.started.Load())
 	})

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 )
 
 // Error is a message that clients receive instead of a report.
@@ -29,7 +30,7 @@ var errReportFailed = &Error{http.StatusInternalServerError, "The report failed"
 
 // reportResult is a report in all formats, or the reason why there is none.
 type reportResult struct {
-	page     report.Page
+	page     htmlpage.Parts
 	files    map[string][]byte // the downloads, by format
 	fileName string            // without an extension
 	err      *Error
@@ -125,7 +126,7 @@ func (r *Reporter) explain(ctx context.Context, err error) *Error {
 }
 
 // renderReport renders a report in all formats, so that downloads need no second calculation.
-func renderReport(r *report.Report, c report.Controls) (reportResult, error) {
+func renderReport(r *report.Report, c htmlpage.Controls) (reportResult, error) {
 	c.Bots = union(c.Bots, r.Bots)
 	c.Channels = union(c.Channels, r.Channels)
 	page, err := r.Page(c)

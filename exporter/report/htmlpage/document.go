@@ -1,0 +1,72 @@
+// Package htmlpage draws the report as an HTML page. It has the templates, their input, the geometry of the charts and the page's
+// addresses. It knows nothing about KPIs; package report decides what the page shows.
+package htmlpage
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"embed"
+	"encoding/base64"
+	"errors"
+	"html/template"
+	"io"
+	"slices"
+)
+
+var (
+	//go:embed *.html
+	pageTemplates embed.FS
+	//go:embed style.css
+	pageStyle template.CSS
+	//go:embed script.js
+	pageScript template.JS
+)
+
+// ContentSecurityPolicy allows only what the page needs: inline styles, its own script, and a form that is sent to the
+// same server.
+var ContentSecurityPolicy = func() string {
+	sum := sha256.Sum256([]byte(pageScript))
+	return "default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) +
+		"'; form-action 'self'; base-uri 'none'"
+}()
+
+var templates = template.Must(template.New("page.html").Funcs(template.FuncMap{
+	"style":  func() template.CSS { return pageStyle },
+	"script": func() template.JS { return pageScript },
+	"policy": func() string { return ContentSecurityPolicy },
+}).ParseFS(pageTemplates, "*.html"))
+
+// Document is the input of the template page.html.
+type Document struct {
+	Title, Subtitle string
+	Zone            string    // the name of the time zone
+	Controls        *Form     // nil in a stand-alone file
+	Overview        *Overview // nil if the page shows only a message
+	Sections        []Section
+
+	Warnings, Notes, About []string
+}
+
+// Parts is a rendered page in two parts, so that a server can cache it and still show the current incidents between them.
+type Parts struct{ Top, Rest template.HTML }
+
+// Write writes the whole page.
+func (d *Document) Write(w io.Writer) error { return templates.Execute(w, d) }
+
+// Render returns the page in two parts.
+func (d *Document) Render() (Parts, error) {
+	var top, rest bytes.Buffer
+	err := errors.Join(templates.ExecuteTemplate(&top, "top", d), templates.ExecuteTemplate(&rest, "rest", d))
+	return Parts{template.HTML(top.String()), template.HTML(rest.String())}, err //nolint:gosec // The templates have escaped all text.
+}
+
+// DropDuplicateCharts removes the charts that the overview already has from the sections.
+func (d *Document) DropDuplicateCharts() {
+	drawn := slices.Concat(d.Overview.Charts, d.Overview.WorseCharts)
+	for i := range d.Sections {
+		s := &d.Sections[i]
+		if s.Chart != nil && slices.ContainsFunc(drawn, func(c *Chart) bool { return c.Title == s.Chart.Title }) {
+			s.Chart = nil
+		}
+	}
+}
