@@ -1,15 +1,16 @@
 // Package report renders KPIs as a text table, CSV, JSON or an HTML page, for readers who do not use Grafana.
 //
-// A report is built in four steps:
+// Make builds a report in these steps. The prefix of a file names its step.
 //
-//  1. A Period is split into days, weeks or months, and each span is paired with a span of the previous period (period.go).
-//  2. A Source computes the KPIs for each span, by reading the exporter's history (history_source.go), by querying Prometheus
-//     (prometheus_source.go) or by replaying events (event_replay_source.go).
-//  3. Make arranges the values in a Sheet (build_rows.go), which is rendered by csv.go, json.go, text_table.go or html.go.
-//     A detailed report also has the breakdowns that the modules declare (tables.go). Every format has the same warnings (warnings.go).
-//  4. The table and the HTML page start with a one-page summary by bot (summary_page.go, money_saved.go).
+//  1. period: a Period is split into days, weeks or months, and each span is paired with a span of the previous period.
+//  2. source: a Source computes the KPIs for each span, by reading the exporter's history or by replaying events. Package promsource
+//     queries Prometheus instead.
+//  3. rows and tables: the values are arranged in a Sheet, and in the breakdowns that the modules declare.
+//  4. unknown and warnings: values that the input cannot support are left out, and every format gets the same warnings.
+//  5. change and summary: the significant changes and a one-page summary by bot are added.
+//  6. format and page: the report is written as text, CSV or JSON, or converted to the input of package htmlpage.
 //
-// The files with the prefix change_ find the significant changes for that summary. Begin with change_findings.go.
+// To learn how changes are found, begin with change_findings.go.
 //
 //   - change_timeline.go chooses the time spans, and change_series.go holds each KPI's values in them.
 //   - change_usual.go finds the usual value, and change_incidents.go finds the days or hours that were worse.

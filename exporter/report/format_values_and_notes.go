@@ -205,3 +205,5 @@ func (r *Report) notes() (list []string) {
 // MergeNotes says which Prometheus targets the report has merged. CSV and JSON have no place for these notes, so the
 // caller must show them.
 func (r *Report) MergeNotes() []string { return r.result.MergeNotes }
+
+func roundToTenth(v float64) float64 { return math.Round(10*v) / 10 }

@@ -48,15 +48,6 @@ func (b *pageBuilder) overview() *htmlpage.Overview {
 // rowsOf returns the rows of the KPI with the given name.
 func (b *pageBuilder) rowsOf(name string) []Row { return rowsOfKPI(b.kpis, name) }
 
-func rowsOfKPI(kpis [][]Row, name string) []Row {
-	for _, rows := range kpis {
-		if rows[0].isOf(name) {
-			return rows
-		}
-	}
-	return nil
-}
-
 func (b *pageBuilder) card(rows []Row) htmlpage.Card {
 	figures := b.figures(rows)
 	shown := min(len(figures), maxCardFigures)

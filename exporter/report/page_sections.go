@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -145,15 +144,6 @@ func (b *pageBuilder) figures(rows []Row) []htmlpage.Figure {
 		list[0].Note = rows[0].description
 	}
 	return list
-}
-
-func isKnown(v float64) bool { return !math.IsNaN(v) && !math.IsInf(v, 0) }
-
-func zeroIfUnknown(v float64) float64 {
-	if isKnown(v) {
-		return v
-	}
-	return 0
 }
 
 // listTable returns the table of a KPI that is a list, ordered by group. Items without a natural order are sorted by size.

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -88,8 +87,6 @@ func (b *pageBuilder) table(t Table, lastRanked int) htmlpage.Table {
 	}
 	return v
 }
-
-func roundToTenth(v float64) float64 { return math.Round(10*v) / 10 }
 
 // inTable reports whether one of the tables shows the list to which the row belongs. Tables are never grouped, so they do
 // not replace the lists of a grouped report.

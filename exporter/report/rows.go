@@ -142,3 +142,12 @@ func (r *Row) isOf(kpi string) bool { return r.KPI == kpi || strings.HasPrefix(r
 func (r *Row) label() string {
 	return strings.Trim(strings.Join(r.Group, ", ")+": "+r.Item, ": ")
 }
+
+func rowsOfKPI(kpis [][]Row, name string) []Row {
+	for _, rows := range kpis {
+		if rows[0].isOf(name) {
+			return rows
+		}
+	}
+	return nil
+}

@@ -90,3 +90,12 @@ func (result *Result) CopyTableValues(q *Query) bool {
 func (result *Result) Put(kpi, span int, labels []string, v float64) {
 	result.put(cell{kpi, span, joinLabels(labels)}, v)
 }
+
+func isKnown(v float64) bool { return !math.IsNaN(v) && !math.IsInf(v, 0) }
+
+func zeroIfUnknown(v float64) float64 {
+	if isKnown(v) {
+		return v
+	}
+	return 0
+}
