@@ -2,10 +2,7 @@
 # mapping as described in docs/how-to/read-your-own-json.md, and use this file instead of compose.yaml:
 #
 #   export BOT_NATS_URL=nats://host.docker.internal:4222 BOT_NATS_STREAM=SUPPORT BOT_MAPPING_FILE="$PWD/support.jq"
-#   rm -f deploy/prometheus/rules/bot-recorded.yml
 #   docker compose -f deploy/compose.mapping.yaml up --build --detach
-#
-# Skip the rm command if your own queries use the series of those optional recording rules.
 #
 # The name host.docker.internal refers to this machine, because localhost would be the container. On Linux, the NATS server must
 # listen on more than the loopback address. The mapping file needs an absolute path, and must be readable by all users.

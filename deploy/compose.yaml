@@ -1,9 +1,6 @@
 # Runs the whole bot-exporter stack on one machine, with simulated traffic:
 #
-#   rm -f deploy/prometheus/rules/bot-recorded.yml
 #   docker compose -f deploy/compose.yaml up --build
-#
-# Skip the rm command if your own queries use the series of those optional recording rules.
 #
 # Then open Grafana at http://localhost:3000. The other ports are 9090 (Prometheus), 9093 (Alertmanager), 9850 (exporter),
 # 4222 (NATS) and 4318 (HTTP receiver for events). All ports are published only on the loopback address, which is why NATS

@@ -21,22 +21,26 @@ import (
 
 // readmeBlocks holds the README's shell blocks.
 type readmeBlocks struct {
-	demo, startEmbedded, sendEvent, startOnNATS, copyRules, copyDashboards string
+	demo, startEmbedded, sendEvent, startOnNATS, copyRules, copyDashboards, startReceiver string
 }
 
 func readREADMEBlocks(t *testing.T) readmeBlocks {
 	t.Helper()
 	blocks := shellBlocks(t, "README.md")
-	require.Len(t, blocks, 6, "a test must run every shell block of the README")
+	require.Len(t, blocks, 7, "a test must run every shell block of the README")
 	return readmeBlocks{
 		demo:           blocks[0],
-		startEmbedded:  blocks[1],
+		startEmbedded:  inOwnTerminal(blocks[1]),
 		sendEvent:      blocks[2],
-		startOnNATS:    blocks[3],
+		startOnNATS:    inOwnTerminal(blocks[3]),
 		copyRules:      strings.ReplaceAll(blocks[4], " /etc/", " etc/"),
 		copyDashboards: fillPlaceholders(blocks[5]),
+		startReceiver:  inOwnTerminal(blocks[6]),
 	}
 }
+
+// inOwnTerminal moves a command that occupies the reader's terminal to the background.
+func inOwnTerminal(block string) string { return strings.TrimSpace(block) + " &\n" }
 
 // inREADME returns the groups of a pattern's first match in the README.
 func inREADME(t *testing.T, pattern string) []string {
@@ -116,13 +120,8 @@ until grep -qs 'Server is ready' nats.log; do sleep 0.1; done
 const (
 	awaitUserMessage = `until curl -s http://127.0.0.1:9850/metrics | grep -q '^bot_messages_total.*sender="user"} 1$'; do sleep 0.1; done` + "\n"
 	printStatusPage  = "curl -fsS http://127.0.0.1:9850/\n"
+	pressCtrlC       = "kill -INT $!\nwait $!\n"
 )
-
-// stopExporter returns the README's command that stops the exporter, and a command that waits for a clean exit.
-func stopExporter(t *testing.T) string {
-	t.Helper()
-	return inREADME(t, "To stop the exporter, run `(.*?)`")[0] + "\nwait $pid\n"
-}
 
 // withoutTags returns the words of an HTML text, separated by single spaces.
 func withoutTags(html string) string {
@@ -135,7 +134,7 @@ func TestREADMEShowsItsEventInTheReportEveryTime(t *testing.T) {
 	blocks := readREADMEBlocks(t)
 	report := inREADME(t, `<(.*)> now shows one user and one chat`)[0]
 	script := readerClone(t) + blocks.startEmbedded + blocks.sendEvent + awaitUserMessage
-	script += "curl -fsS " + report + "\n" + printStatusPage + stopExporter(t)
+	script += "curl -fsS " + report + "\n" + printStatusPage + pressCtrlC
 	times := 30
 	if testing.Short() {
 		times = 3
@@ -172,7 +171,7 @@ func TestExampleEventsCountAgainAfterAnEdit(t *testing.T) {
 date() { command date --date="@$now" "$@"; }
 until curl -fs http://127.0.0.1:4318/-/ready; do sleep 0.1; done
 `
-			out := pasted(t, script+example.block+edited+"bot-exporter check --nats\n")
+			out := pasted(t, script+example.block+edited+"bin/bot-exporter check --nats\n")
 			assert.Contains(t, out, fmt.Sprintf("\n%d events, 0 rejected", 2*example.events))
 		})
 	}
@@ -182,10 +181,9 @@ func TestREADMELeadsFromAnEventToAlertsAndDashboards(t *testing.T) {
 	t.Parallel()
 	blocks := readREADMEBlocks(t)
 	publishToNATS := section(t, "docs/how-to/publish-events-nats.md", "Publish an event")[0]
-	startReceiver := section(t, "docs/how-to/send-events-http.md", "Start the receiver")[1]
 	sendCompleteChat := section(t, "events/README.md", "Send a complete chat")[1]
 
-	script := readerClone(t) + blocks.startEmbedded + blocks.sendEvent + awaitUserMessage + stopExporter(t)
+	script := readerClone(t) + blocks.startEmbedded + blocks.sendEvent + awaitUserMessage + pressCtrlC
 	script += readerServers(t) + blocks.startOnNATS + blocks.copyRules
 	script += fmt.Sprintf(`cat > etc/prometheus/prometheus.yml <<'END'
 global: {scrape_interval: 1s}
@@ -196,8 +194,8 @@ global: {scrape_interval: 1s}
 	script += `query() { curl -s http://127.0.0.1:9090/api/v1/query --data-urlencode query@-; echo; }
 until query <<< 'bot_exporter_ready == 1' | grep value; do sleep 0.1; done
 `
-	script += publishToNATS + awaitUserMessage + startReceiver
-	script += "until curl -fs http://127.0.0.1:4318/-/ready; do sleep 0.1; done\n" + sendCompleteChat
+	script += blocks.startReceiver + blocks.sendEvent + awaitUserMessage + publishToNATS
+	script += strings.Replace(awaitUserMessage, " 1$", " 2$", 1) + sendCompleteChat
 	script += `until query <<< 'sum by (job, bot) (sum_over_time(bot_chats_outcome_total[1h])) >= 3' | grep shop; do sleep 0.1; done
 curl -sS http://127.0.0.1:9090/api/v1/rules | grep -oE '"name":"Bot[A-Za-z]*"|bot-[a-z]*\.yml|https?://[^/]*/d/' | sort -u
 nats stream info BOT_EVENTS --json | grep max_age
@@ -218,7 +216,6 @@ grep '"title": "Bot overview"' ."$(sed -n 's/^ *path: //p' etc/grafana/provision
 	assert.Contains(t, out, "https://grafana.example.com/d/")
 	assert.NotContains(t, out, "localhost:3000")
 	assert.Contains(t, out, "bot-handover.yml")
-	assert.NotContains(t, out, "bot-recorded.yml")
 	assert.Contains(t, out, `"metric":{"bot":"shop","job":"bot-exporter"}`)
 	assert.Contains(t, out, `"name":"BotHandoverRateHigh"`)
 	assert.Contains(t, out, `"name":"BotCSATDropped"`)
@@ -297,4 +294,31 @@ func TestNoDocumentedLoopWaitsForever(t *testing.T) {
 			assert.NotRegexp(t, `(?m)^\s*(until|while !) `, block, page)
 		}
 	}
+}
+
+func TestProceduresCanBeFollowedFromTopToBottom(t *testing.T) {
+	t.Parallel()
+	for _, page := range pages(t) {
+		if filepath.Base(page) == "CONTRIBUTING.md" {
+			continue // not part of the manual
+		}
+		text := read(t, page)
+		assert.Empty(t, stepElsewhere.FindAllString(text, -1), "%s must link to whole procedures", page)
+		assert.Empty(t, removesShippedFile.FindAllString(text, -1), "%s must not delete shipped files", page)
+	}
+}
+
+var (
+	stepElsewhere      = regexp.MustCompile(`steps? \d+( (and|to) \d+)? of (the )?(\[|README)`)
+	removesShippedFile = regexp.MustCompile(`rm (-\w+ )?(deploy|\S*rules)/\S+`)
+)
+
+func TestDocumentedPatternLeavesOutOnlyTheOptionalRules(t *testing.T) {
+	pattern := regexp.MustCompile(`rule_files:\s+- (\S+)`).FindStringSubmatch(read(t, deploy+"/prometheus/README.md"))
+	require.NotNil(t, pattern)
+	loaded, err := filepath.Glob(filepath.Join(deploy, "prometheus", pattern[1]))
+	require.NoError(t, err)
+	all, err := filepath.Glob(filepath.Join(deploy, "prometheus/rules/*"))
+	require.NoError(t, err)
+	assert.ElementsMatch(t, all, append(loaded, filepath.Join(deploy, "prometheus/rules/bot-recorded.yml")))
 }
