@@ -2,18 +2,25 @@ package main
 
 import (
 	"fmt"
+	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/bot-exporter/bot-exporter/dashboards"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 )
 
-// BenchmarkDashboardWeek measures the CPU time that Prometheus spends on all panels of a dashboard, for a week of ten bots.
-func BenchmarkDashboardWeek(b *testing.B) {
+const cpuSeconds = "process_cpu_seconds_total"
+
+// serverWithTenBots starts a Prometheus server that has eight days of samples.
+func serverWithTenBots(b *testing.B) promServer {
+	b.Helper()
 	program := proctest.Tool(b, "PROMETHEUS")
 	tenBots := scenario{past: week + oneDay, dense: true}
 	for i := range 10 {
@@ -22,21 +29,76 @@ func BenchmarkDashboardWeek(b *testing.B) {
 	data := b.TempDir()
 	tenBots.writeScrapes(b, data)
 	noCompaction := []string{"--storage.tsdb.max-block-duration=2h"} // compaction would add to the CPU time
-	server := promServer{promserver.Start(b, promserver.Options{Program: program, DataDir: data, Flags: noCompaction})}
+	return promServer{promserver.Start(b, promserver.Options{Program: program, DataDir: data, Flags: noCompaction})}
+}
+
+// BenchmarkDashboardWeek measures the CPU time that Prometheus spends on all panels of a dashboard, for a week of ten bots.
+func BenchmarkDashboardWeek(b *testing.B) {
+	server := serverWithTenBots(b)
 	c := checker{api: server.api(b), now: scenarioEnd, span: week}
 
 	all, err := dashboards.All(dashboards.Defaults())
 	require.NoError(b, err)
 	for _, d := range all {
 		b.Run(d.UID, func(b *testing.B) {
-			const cpu = "process_cpu_seconds_total"
-			before := server.Value(cpu)
+			before := server.Value(cpuSeconds)
 			for b.Loop() {
 				panels, empty, err := c.dashboard(b.Context(), d)
 				require.NoError(b, err)
 				b.ReportMetric(float64(panels-len(empty)), "panels-with-data")
 			}
-			b.ReportMetric((server.Value(cpu)-before)/float64(b.N), "cpu-s/op")
+			b.ReportMetric((server.Value(cpuSeconds)-before)/float64(b.N), "cpu-s/op")
 		})
 	}
+}
+
+// BenchmarkRules measures the CPU time that Prometheus spends on the queries of the shipped rules, for ten bots.
+// It stores no results, so the rules that read recorded series find nothing.
+func BenchmarkRules(b *testing.B) {
+	const minutes = 10
+	server := serverWithTenBots(b)
+	api := server.api(b)
+	for name, pattern := range map[string]string{"required": "bot-[^r]*.yml", "optional": "bot-recorded.yml"} {
+		groups := shippedRuleGroups(b, pattern)
+		b.Run(name, func(b *testing.B) {
+			before := server.Value(cpuSeconds)
+			recorded := map[string]int{}
+			for b.Loop() {
+				for _, group := range groups {
+					for ago := time.Duration(0); ago < minutes*time.Minute; ago += group.Interval {
+						for _, rule := range group.Rules {
+							result := instantQuery(b, api, rule.Expr, scenarioEnd.Add(-ago))
+							if rule.Record != "" {
+								recorded[rule.Expr] = len(result)
+							}
+						}
+					}
+				}
+			}
+			series := 0
+			for _, n := range recorded {
+				series += n
+			}
+			b.ReportMetric(float64(series), "series")
+			b.ReportMetric((server.Value(cpuSeconds)-before)/float64(b.N*minutes), "cpu-s/minute")
+		})
+	}
+}
+
+type shippedRuleGroup struct {
+	Interval time.Duration
+	Rules    []struct{ Record, Expr string }
+}
+
+func shippedRuleGroups(b *testing.B, pattern string) (groups []shippedRuleGroup) {
+	b.Helper()
+	paths, err := filepath.Glob("../../deploy/prometheus/rules/" + pattern)
+	require.NoError(b, err)
+	for _, path := range paths {
+		var file struct{ Groups []shippedRuleGroup }
+		require.NoError(b, yaml.Unmarshal([]byte(testutil.ReadText(b, path)), &file))
+		groups = append(groups, file.Groups...)
+	}
+	require.NotEmpty(b, groups)
+	return groups
 }

@@ -85,7 +85,7 @@ func (set seriesSet) history() (history promtest.History) {
 }
 
 // instantQuery sends Prometheus an instant query.
-func instantQuery(t *testing.T, api v1.API, expr string, at time.Time) (found promql.Vector) {
+func instantQuery(t testing.TB, api v1.API, expr string, at time.Time) (found promql.Vector) {
 	t.Helper()
 	result, _, _, err := api.Query(t.Context(), expr, at)
 	require.NoError(t, err, expr)
