@@ -26,6 +26,9 @@ type alertSection struct {
 	Rules []*Alert
 }
 
+// Anchor returns the fragment of links to the alert.
+func (s alertSection) Anchor() string { return strings.ToLower(s.Name) }
+
 // alertReference renders the reference page for the default alerts and recorded series.
 func alertReference(t *testing.T) string {
 	t.Helper()

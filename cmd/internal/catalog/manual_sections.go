@@ -40,13 +40,12 @@ func metricSections(modules []*collectors.Module) string {
 	return b.String()
 }
 
-// describeLabels lists labels with their values. It omits the limits of bot and channel, which the
-// page states once.
+// describeLabels lists labels with their values. It omits their limits, which the configuration reference states.
 func describeLabels(labels []metric.Label) string {
 	list := make([]string, len(labels))
 	for i, l := range labels {
 		list[i] = "`" + l.Name + "`"
-		if values := describeValues(l); values != "" && l.Name != metric.Bot.Name && l.Name != metric.Channel.Name {
+		if values := describeValues(l); values != "" && l.Limit == 0 {
 			list[i] += " (" + values + ")"
 		}
 	}

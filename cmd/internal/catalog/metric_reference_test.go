@@ -38,7 +38,7 @@ func TestManualListsTypeLabelsAndBucketsOfEachMetric(t *testing.T) {
 	}}}
 	require.Equal(t, "## First\n\n"+
 		"### `b_seconds`\n\nTime of b.\n\n* Type: histogram\n"+
-		"* Labels: `bot`, `channel`, `side` (`in` `out`), `name` (up to 7 values by default)\n* Buckets: 0.5 1\n\n"+
+		"* Labels: `bot`, `channel`, `side` (`in` `out`), `name`\n* Buckets: 0.5 1\n\n"+
 		"### `c_total`\n\nCounts `__other__`.\n\n* Type: counter\n\n", metricSections(modules))
 }
 

@@ -45,7 +45,8 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		"With --from, --to, --bot or --channel, only the matching events are reported. An event is always reported if it is too "+
 		"broken to tell whether it matches.\n\n"+
 		"For each service that sends traces, the command also shows the chats, users, messages, LLM calls and handovers that were "+
-		"found, and warns about mistakes in the instrumentation. These warnings never make the command fail.\n\n"+
+		"found, and warns about mistakes in the instrumentation. These warnings never make the command fail. The --receive.* flags "+
+		"apply only to a file of traces, and have the same meaning as for the receiver.\n\n"+
 		"On a terminal, a repeated problem is printed only three times. To see every occurrence, redirect the output to a file or "+
 		"a pipe.\n\n"+
 		"Exits with 1 if any event is rejected or a chat log cannot be interpreted, and with 2 if the file cannot be read.")

@@ -21,8 +21,7 @@ import (
 // them.
 func addTraceFlags(c *kingpin.CmdClause) func(cli.WarnFunc) (traces.Explainer, error) {
 	list := func(name, help string, defaults ...string) *[]string {
-		f := c.Flag(name, help+" Can be repeated. Applies only to a file of traces, and has the same meaning as for the receiver.")
-		return f.PlaceHolder("NAME").Default(defaults...).Strings()
+		return c.Flag(name, help+" Can be repeated.").PlaceHolder("NAME").Default(defaults...).Strings()
 	}
 	bots := list("receive.chats", "Name of a bot whose chats are counted even without bot.chats=true.")
 	tools := list("receive.chats.human-tool", "Name of a tool that hands a chat over to a human agent.", turns.HandoverTools...)

@@ -23,8 +23,12 @@ func CheckFiles(t *testing.T, m *manual.Manual, deploy string) {
 	golden.Generated(t, filepath.Join(deploy, "man", name+".1"), m.ManPage())
 	golden.Generated(t, filepath.Join(deploy, "completions", "bash", name), m.BashCompletion())
 	golden.Generated(t, filepath.Join(deploy, "completions", "zsh", "_"+name), m.ZshCompletion())
-	golden.GeneratedSection(t, filepath.Join(deploy, "docs", "reference", "cli.md"), name, m.Markdown())
+	reference := timeFormats.ReplaceAllString(m.Markdown(), "See the [time formats](analysis.md#time-flags).")
+	golden.GeneratedSection(t, filepath.Join(deploy, "docs", "reference", "cli.md"), name, reference)
 }
+
+// timeFormats matches the sentences that the help repeats for every time flag.
+var timeFormats = regexp.MustCompile(`Accepts a day [^.]*\.|The formats are the same as for [^.]*\. A day [^.]*\.`)
 
 // redirection matches a redirection or a pipe at the end of a command line.
 var redirection = regexp.MustCompile(` [<>|] .*`)
