@@ -23,6 +23,9 @@ type HistorySource struct {
 	// MissedUntil is the stream time up to which the history has yet to be filled after an upgrade, or 0.
 	MissedUntil int64
 
+	// Counted, if set, saves a search of the files outside the periods for a signal that a bot has never sent.
+	Counted func() Counted
+
 	// OnDamage, if set, is called for each file that cannot be read. The report treats its time as missing.
 	OnDamage func(history.Label, error)
 }

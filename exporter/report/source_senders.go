@@ -1,7 +1,6 @@
 package report
 
 import (
-	"slices"
 	"sync"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -41,14 +40,41 @@ func SendersIn(families []metric.Family) collectors.Senders {
 	return senders
 }
 
-// findSenders sets Result.senders. A file has only the increases of its day, so if a bot lacks a signal in the files that were
-// read, it also searches the skipped files, newest first.
+// Counted says which signals an exporter has counted. The zero value stands for counters that are not available.
+type Counted struct {
+	Senders collectors.Senders
+	Since   int64 // the stream time at which the counters began; after a reset, the history is older
+}
+
+// CountedIn evaluates the counters of an exporter.
+func CountedIn(families []metric.Family) Counted {
+	counted := Counted{Senders: SendersIn(families)}
+	for _, f := range families {
+		if f.Def() == collectors.Events {
+			counted.Since = f.Start(0)
+		}
+	}
+	return counted
+}
+
+// findSenders sets Result.Senders. A file has only the increases of its day, so if a bot lacks a signal in the files that were
+// read, it asks the exporter's counters. It then searches the skipped files that the counters do not cover, newest first.
 func (r *historyReader) findSenders(skipped []history.File) {
 	const batch = 30    // files between two checks
 	const maxFiles = 90 // so that a weekly report does not get slower as the history grows
 	r.result.Senders = SendersIn(r.families)
+	covered := 0
+	if r.Counted != nil && len(skipped) > 0 && r.hidesValues(true) {
+		counted := r.Counted()
+		r.result.Senders.Add(counted.Senders)
+		for _, f := range skipped {
+			if counted.Since != 0 && f.From >= counted.Since {
+				covered++
+			}
+		}
+	}
 	other := newHistoryReader(r.HistorySource, &Query{Summary: &Query{}})
-	for searched := 0; searched < len(skipped) && r.hidesValues(searched < maxFiles); searched += batch {
+	for searched := covered; searched < len(skipped) && r.hidesValues(searched < maxFiles); searched += batch {
 		end := len(skipped) - searched
 		for _, f := range skipped[max(0, end-batch):end] {
 			if day, err := other.decoder.Decode(f, false); err == nil { // a damaged file outside the periods needs no warning
@@ -56,7 +82,7 @@ func (r *historyReader) findSenders(skipped []history.File) {
 				other.addChanges(day.Changes, false)
 			}
 		}
-		r.result.Senders = SendersIn(slices.Concat(r.families, other.families))
+		r.result.Senders.Add(SendersIn(other.families))
 	}
 }
 

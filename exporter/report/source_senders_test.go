@@ -127,3 +127,32 @@ func TestCurrentKPIsAreUnknownWithoutTheirEvents(t *testing.T) {
 	require.NoError(t, err)
 	requireValues(t, &Report{Sheet: *sheet}, map[string]string{"Missed handover rate|partial": "", "Missed handover rate|writes": "1"})
 }
+
+func TestCountersSaveTheSearchOfTheHistory(t *testing.T) {
+	stream := botsWithDifferentEvents(t)
+	set := collectors.New(stream.Config)
+	_, err := stream.Run(t.Context(), set)
+	require.NoError(t, err)
+	source := historyOf(t, stream)
+	reads := 0
+	for i, f := range source.Files {
+		source.Files[i].Read = func() ([]byte, error) {
+			reads++
+			return f.Read()
+		}
+	}
+	reportWith := func(counted Counted) string {
+		reads = 0
+		source.Counted = func() Counted { return counted }
+		return render(t, mustMake(t, source, Options{Period: PeriodOf(logStart, logStart, time.UTC), By: []string{"bot"}}).CSV)
+	}
+
+	want := reportWith(Counted{})
+	require.Len(t, source.Files, reads)
+
+	requireSameText(t, want, reportWith(CountedIn(set.Families())), "complete counters")
+	require.LessOrEqual(t, reads, 10, "only the days from the previous period, which is a week earlier")
+
+	afterReset := Counted{Since: logStart.AddDate(0, 0, -1).UnixNano()}
+	requireSameText(t, want, reportWith(afterReset), "counters that are younger than the history")
+}

@@ -114,7 +114,7 @@ func (h *historyReports) source() (*report.HistorySource, error) {
 	}
 	source := &report.HistorySource{
 		Files: history.JoinUntil(stored, unstored, now), Settings: h.engine.ConfiguredSettings().KPIs.Session,
-		Live: status.Phase == engine.PhaseLive, MissedUntil: h.engine.HistoryMissedUntil(),
+		Live: status.Phase == engine.PhaseLive, MissedUntil: h.engine.HistoryMissedUntil(), Counted: h.stream.counted,
 	}
 	source.OnDamage = func(l history.Label, err error) {
 		h.log.Error("failed to read report history", "path", storage.HistoryPath(h.dir, l), "err", err)

@@ -58,7 +58,7 @@ func (s *streamReader) replay(ctx context.Context, o report.Options, progress fu
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	source := s.events(cancel, o.Period, count.StreamOptions{MaxMessages: s.maxMessages, Progress: progress})
-	source.KnownSenders = s.knownSenders
+	source.KnownSenders = func() collectors.Senders { return s.counted().Senders }
 	r, err := report.Make(ctx, source, o)
 	if errors.Is(err, input.ErrNoValidEvents) {
 		return nil, fmt.Errorf("%w: %w", report.ErrNoData, err)
@@ -66,8 +66,8 @@ func (s *streamReader) replay(ctx context.Context, o report.Options, progress fu
 	return r, err
 }
 
-// knownSenders returns the senders in the engine's state, or nil while KPIs are withheld.
-func (s *streamReader) knownSenders() (senders collectors.Senders) {
-	s.engine.Read(func(set *collectors.Set) { senders = report.SendersIn(set.Families()) })
-	return senders
+// counted evaluates the engine's counters. It returns the zero value while KPIs are withheld.
+func (s *streamReader) counted() (counted report.Counted) {
+	s.engine.Read(func(set *collectors.Set) { counted = report.CountedIn(set.Families()) })
+	return counted
 }

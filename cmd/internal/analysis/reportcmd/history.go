@@ -52,6 +52,14 @@ func historySource(ctx context.Context, in *input.Events, storagePath string, o 
 	}
 
 	source := &report.HistorySource{Files: stored.Files, Settings: in.Config.KPIs.Session, MissedUntil: stored.MissedUntil}
+	source.Counted = func() report.Counted {
+		_, counters, err := storage.LoadCounters(dir)
+		if err != nil {
+			in.Log.Info("failed to read the exporter's counters", "err", err)
+			return report.Counted{}
+		}
+		return report.CountedIn(counters)
+	}
 	source.OnDamage = func(l history.Label, err error) {
 		in.Log.Warn("failed to read report history", "path", storage.HistoryPath(dir, l), "err", err)
 	}
