@@ -12,7 +12,6 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 )
 
 func TestValuesHaveThePrecisionOfTheirUnit(t *testing.T) {
@@ -31,14 +30,14 @@ func TestValuesHaveThePrecisionOfTheirUnit(t *testing.T) {
 }
 
 func TestChangeOfSmallAndNegativeValues(t *testing.T) {
-	for want, row := range map[htmlpage.Change]*Row{
-		{Text: "+75%", Direction: "up"}:    {Unit: collectors.UnitMoney, Previous: -4, Value: -1},
-		{Text: "-50%", Direction: "down"}:  {Unit: collectors.UnitMoney, Previous: 0.0004, Value: 0.0002},
-		{Text: "+100%", Direction: "up"}:   {Unit: collectors.UnitMean, Previous: 0.02, Value: 0.04},
-		{Text: "-0.01", Direction: "down"}: {Unit: collectors.UnitScore, Previous: 4.01, Value: 4},
-		{Text: "±0%"}:                      {Unit: collectors.UnitCount, Previous: 1000, Value: 1004},
+	for want, row := range map[string]*Row{
+		"+75%":  {Unit: collectors.UnitMoney, Previous: -4, Value: -1},
+		"-50%":  {Unit: collectors.UnitMoney, Previous: 0.0004, Value: 0.0002},
+		"+100%": {Unit: collectors.UnitMean, Previous: 0.02, Value: 0.04},
+		"-0.01": {Unit: collectors.UnitScore, Previous: 4.01, Value: 4},
+		"±0%":   {Unit: collectors.UnitCount, Previous: 1000, Value: 1004},
 	} {
-		assert.Equal(t, want, newChangeView(row, ""))
+		assert.Equal(t, want, row.change())
 	}
 }
 

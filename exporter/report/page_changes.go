@@ -48,7 +48,7 @@ func (b *pageBuilder) changeList(title, verdict string, group changeGroup) htmlp
 }
 
 func (b *pageBuilder) changeEntry(c *change, verdict string) htmlpage.ChangeEntry {
-	entry := htmlpage.ChangeEntry{Name: c.subject(), Change: newChangeView(&c.Row, verdict)}
+	entry := htmlpage.ChangeEntry{Name: c.subject(), Change: htmlpage.Change{Text: c.change(), Verdict: verdict}}
 	entry.Value = FormatValue(c.Unit, c.Value)
 	entry.Previous = FormatValue(c.Unit, c.Previous)
 	switch verdict {

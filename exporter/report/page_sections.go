@@ -26,16 +26,6 @@ func newPageBuilder(r *Report, controls *htmlpage.Form) *pageBuilder {
 
 const maxStackedFigures = 2
 
-func newChangeView(row *Row, verdict string) htmlpage.Change {
-	c := htmlpage.Change{Text: row.change(), Verdict: verdict}
-	if amount := row.difference().amount; amount > 0 {
-		c.Direction = "up"
-	} else if amount < 0 {
-		c.Direction = "down"
-	}
-	return c
-}
-
 var notInID = regexp.MustCompile(`[^a-z0-9]+`)
 
 // anchor returns the element ID for the name of a module or a KPI.
@@ -136,7 +126,7 @@ func (b *pageBuilder) figures(rows []Row) []htmlpage.Figure {
 		row := &rows[i]
 		list[i] = htmlpage.Figure{Name: row.KPI, Label: row.label(), Hint: rows[0].description, Sparkline: b.sparkline(row),
 			Value: FormatValue(row.Unit, row.Value), Previous: FormatValue(row.Unit, row.Previous),
-			Change: newChangeView(row, b.verdict(row))}
+			Change: htmlpage.Change{Text: row.change(), Verdict: b.verdict(row)}}
 	}
 	list[0].ID = kpiAnchor(rows[0].KPI)
 	if len(rows) == 1 && rows[0].unknown() {

@@ -48,6 +48,23 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 		}
 	})
 
+	t.Run("the first link skips the controls", func(t *testing.T) {
+		b := newTab(b.ctx, t)
+		b.load(chromedp.Navigate(demo.URL() + "/report"))
+		b.do(chromedp.KeyEvent(kb.Tab))
+		assert.Equal(t, "Skip to the report", eval[string](b, "document.elementFromPoint(20, 20).textContent"))
+		b.do(chromedp.KeyEvent(kb.Enter), chromedp.KeyEvent(kb.Tab))
+		assert.True(t, eval[bool](b, `document.activeElement.matches("main *")`))
+	})
+
+	t.Run("each change has one sign", func(t *testing.T) {
+		changes := b.texts(".cards .change, .kpis .change, .changes .change")
+		require.NotEmpty(t, b.texts(".cards .change.worse"))
+		for _, change := range changes {
+			assert.Regexp(t, `^([-+±]\d\S*|\d\S* (better|worse))$`, change)
+		}
+	})
+
 	const link = `.changes.worse a[href*="bot=shop"][href$="#chart-tool-error-rate"]`
 	why := eval[string](b, `[...document.querySelectorAll(".commands p")].
 		find((p) => p.textContent.startsWith("shop: Tool error rate")).querySelector("code").textContent`)

@@ -11,6 +11,7 @@ import (
 	"html/template"
 	"io"
 	"slices"
+	"strings"
 )
 
 var (
@@ -34,6 +35,8 @@ var templates = template.Must(template.New("page.html").Funcs(template.FuncMap{
 	"style":  func() template.CSS { return pageStyle },
 	"script": func() template.JS { return pageScript },
 	"policy": func() string { return ContentSecurityPolicy },
+	// A change has one sign: either + or -, or the word "better" or "worse".
+	"unsigned": func(change string) string { return strings.TrimLeft(change, "+-±") },
 }).ParseFS(pageTemplates, "*.html"))
 
 // Document is the input of the template page.html.

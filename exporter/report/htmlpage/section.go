@@ -29,9 +29,8 @@ type Figure struct {
 
 // Change is a change from the previous period.
 type Change struct {
-	Text      string
-	Direction string // "up", "down" or ""
-	Verdict   string // "better" or "worse" if the change is statistically significant, and "" otherwise
+	Text    string
+	Verdict string // "better" or "worse" if the change is statistically significant, and "" otherwise
 }
 
 // ChatsExport tells readers how to get the chats of a feedback type, because the page must not show chat IDs.
