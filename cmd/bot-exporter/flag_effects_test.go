@@ -169,6 +169,10 @@ func TestEveryFlagOfServe(t *testing.T) {
 			status, _, _ := d.request("POST", d.URL()+"/-/reload")
 			return status == http.StatusOK
 		}},
+		"web.enable-chat-downloads": {"", func(d probedProcess) bool {
+			status, _ := d.Get("/report?format=chats&feedback=none")
+			return status != http.StatusForbidden
+		}},
 		"web.reload-host": {"ops.example.com", func(d probedProcess) bool {
 			status, _, _ := d.request("POST", d.URL()+"/-/reload", "Host", "ops.example.com")
 			return status == http.StatusOK

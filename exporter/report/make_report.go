@@ -32,6 +32,8 @@ type Report struct {
 	// The caller of Make sets these fields if the page should suggest commands.
 	Why   WhyCommand
 	Chats ChatsCommand
+	// DownloadsSince is the time of the oldest stored event. If it is set, a served page links to the chats of each feedback type.
+	DownloadsSince time.Time
 
 	catalog       []*collectors.Module // the modules, with only the KPIs and breakdowns that the report shows
 	selected      Period               // the period before it was rounded or shortened

@@ -28,7 +28,7 @@ func NewDebugServer(log *slog.Logger, rejects func() []engine.Rejected) *http.Se
 		_ = json.NewEncoder(w).Encode(rejects())
 	})
 	local := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if isUntrustedHost(r.Host, nil) { // protects against DNS rebinding
+		if IsUntrustedHost(r.Host, nil) { // protects against DNS rebinding
 			http.Error(w, "host name not allowed; use an IP address or a host name without dots, such as localhost", http.StatusForbidden)
 			return
 		}

@@ -15,7 +15,7 @@ func reloadHandler(reload func() (needsRestart string, err error), hosts []strin
 		case reload == nil:
 			http.Error(w, "reloading over HTTP is disabled; start the exporter with --web.enable-lifecycle", http.StatusForbidden)
 			return
-		case isUntrustedHost(r.Host, hosts):
+		case IsUntrustedHost(r.Host, hosts):
 			http.Error(w, "reloading is not allowed through this host name; use an IP address or a host name without dots, or allow the name "+
 				"with --web.reload-host", http.StatusForbidden)
 			return
@@ -32,11 +32,11 @@ func reloadHandler(reload func() (needsRestart string, err error), hosts []strin
 	}))
 }
 
-// isUntrustedHost reports whether a Host header could come from a DNS rebinding attack, in which an
+// IsUntrustedHost reports whether a Host header could come from a DNS rebinding attack, in which an
 // attacker points their own domain at our address so that a browser treats their page as
 // same-origin. IP addresses, names without dots, subdomains of localhost and the names in hosts are
 // trusted.
-func isUntrustedHost(header string, hosts []string) bool {
+func IsUntrustedHost(header string, hosts []string) bool {
 	name := header
 	if host, _, err := net.SplitHostPort(header); err == nil {
 		name = host

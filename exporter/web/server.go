@@ -55,7 +55,7 @@ type Options struct {
 	// Reload reloads the configuration and lists the changed settings that need a restart. If it is
 	// nil, /-/reload is disabled.
 	Reload          func() (needsRestart string, err error)
-	ReloadHosts     []string        // additional host names that may request a reload; see isUntrustedHost
+	ReloadHosts     []string        // additional host names that may request a reload; see IsUntrustedHost
 	Report          http.Handler    // serves /report; if it is nil, the page is disabled
 	Grafana         *url.URL        // base URL for links to dashboards; may be nil
 	Windows         []time.Duration // rolling windows for unique users; empty selects the defaults

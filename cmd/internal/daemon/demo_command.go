@@ -84,6 +84,7 @@ func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 			return 1, fmt.Errorf("--web.listen-address: %w", err)
 		}
 		defer d.listener.Close()
+		d.report.chatDownloads = isLoopback(d.listener.Addr().String()) // The demo has no authentication, and can receive real events.
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
 		var live errgroup.Group

@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -18,7 +17,6 @@ import (
 	"github.com/coreos/go-systemd/v22/activation"
 	"github.com/nats-io/nats.go"
 	toolkit "github.com/prometheus/exporter-toolkit/web"
-	"go.yaml.in/yaml/v3"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
@@ -208,26 +206,15 @@ func (r *receiver) close() {
 // requiresAuth reports whether every request must be authenticated by a token, basic authentication
 // or a verified client certificate.
 func (r *receiver) requiresAuth() (bool, error) {
-	var file struct {
-		Users map[string]string `yaml:"basic_auth_users"`
-		TLS   struct {
-			Clients string `yaml:"client_auth_type"`
-		} `yaml:"tls_server_config"`
-	}
-	if *r.web.WebConfigFile != "" {
-		text, err := os.ReadFile(*r.web.WebConfigFile)
-		if err == nil {
-			err = yaml.Unmarshal(text, &file)
-		}
-		if err != nil {
-			return false, fmt.Errorf("--%s: %w", webConfigFlag, err)
-		}
+	file, err := readWebConfig(*r.web.WebConfigFile)
+	if err != nil {
+		return false, fmt.Errorf("--%s: %w", webConfigFlag, err)
 	}
 	if *r.tokens != "" && len(file.Users) > 0 {
 		return false, fmt.Errorf("--%s cannot be combined with basic_auth_users in --%s, because both use the Authorization header; remove "+
 			"one of them", tokensFlag, webConfigFlag)
 	}
-	return *r.tokens != "" || len(file.Users) > 0 || file.TLS.Clients == "RequireAndVerifyClientCert", nil
+	return *r.tokens != "" || file.authenticates(), nil
 }
 
 // drainTimeout is how long in-flight requests may take during shutdown. It is long because a large

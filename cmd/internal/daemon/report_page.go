@@ -16,14 +16,17 @@ import (
 
 // reportFlags configure /report.
 type reportFlags struct {
-	enabled    bool
-	prometheus *reportcmd.PrometheusFlags
+	enabled       bool
+	chatDownloads bool
+	prometheus    *reportcmd.PrometheusFlags
 }
 
 func addReportFlags(c cli.FlagSet) *reportFlags {
 	f := &reportFlags{}
 	c.Flag("web.report", "Serve the KPI report at /report, and search for the causes of incidents. Both read the stream again. "+
 		"Use --no-web.report to disable them.").Default("true").BoolVar(&f.enabled)
+	c.Flag("web.enable-chat-downloads", "Let readers of /report download the chats of each feedback type, with their chat IDs. "+
+		"Requires authentication in --web.config.file, unless the exporter listens only on loopback.").BoolVar(&f.chatDownloads)
 	f.prometheus = reportcmd.AddPrometheusFlags(c, "URL of the Prometheus server from which /report reads the KPIs, such as "+
 		"http://prometheus:9090. By default, /report reads the history that the exporter keeps under --storage.path.")
 	return f
@@ -59,6 +62,9 @@ func (d *daemon) reportConfig(eng *engine.Engine, store engine.Store) (reportpag
 	flags := slices.Concat(d.webOptions.ConnectionFlags, d.webOptions.SettingFlags, cli.LegacySettingFlags(d.storagePath))
 	c.Why = reportcmd.SuggestWhy(flags)
 	c.Chats = reportcmd.SuggestChats(flags)
+	if d.report.chatDownloads {
+		c.Downloads = chatDownloads{d.newStreamReader(eng), *d.webFlags.WebConfigFile}
+	}
 	if source := d.report.prometheusSource(d.log.WarnConfig); source != nil {
 		c.Make = func(ctx context.Context, o report.Options, _ func(done, all uint64)) (*report.Report, error) {
 			o.Traces = eng.TraceReports()

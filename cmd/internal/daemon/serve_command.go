@@ -129,6 +129,9 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 	if err := checkListeners(*f.web.WebListenAddresses, *f.address, *f.debug); err != nil {
 		return nil, err
 	}
+	if err := f.report.checkChatDownloads(f.web); err != nil {
+		return nil, err
+	}
 	if *f.tick != 0 && *f.tick < time.Second {
 		return nil, fmt.Errorf("--nats.tick=%s must be at least 1s, or 0s to disable ticks", *f.tick)
 	}

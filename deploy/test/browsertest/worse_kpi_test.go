@@ -1,11 +1,14 @@
 package browsertest
 
 import (
+	"encoding/csv"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -62,6 +65,21 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 		require.NotEmpty(t, b.texts(".cards .change.worse"))
 		for _, change := range changes {
 			assert.Regexp(t, `^([-+±]\d\S*|\d\S* (better|worse))$`, change)
+		}
+	})
+
+	t.Run("a feedback type downloads its chats", func(t *testing.T) {
+		b := newTab(b.ctx, t)
+		b.load(chromedp.Navigate(demo.URL() + "/report?bot=shop&channel=web"))
+		counted := eval[int](b, `+document.querySelector('th:has([href$="only_negative"]) + td').dataset.value`)
+		rows, err := csv.NewReader(strings.NewReader(b.download("only negative", ".csv"))).ReadAll()
+		require.NoError(t, err)
+		require.Positive(t, counted)
+		assert.Len(t, rows[1:], counted)
+		assert.NotContains(t, rows[0], "user")
+		feedback := slices.Index(rows[0], "feedback")
+		for _, row := range rows[1:] {
+			assert.Equal(t, []string{"shop", "web", "only_negative"}, []string{row[0], row[1], row[feedback]})
 		}
 	})
 

@@ -37,6 +37,9 @@ type Change struct {
 type ChatsExport struct {
 	Types   string // the values of --feedback
 	Command string // may be empty
+
+	Since    string // how far back downloads reach; if it is empty, readers need the command
+	HasLinks bool   // the stream has events of the period
 }
 
 // Heatmap is the input of the template "heatmap".

@@ -36,7 +36,10 @@ var contentTypes = map[string]string{
 }
 
 // selection holds the parameters that select a report, as the client wrote them.
-type selection struct{ from, to, bot, channel string }
+type selection struct {
+	from, to, bot, channel string
+	feedback               string // empty unless the format is formatChats
+}
 
 // reportRequest is a request to /report.
 type reportRequest struct {
@@ -75,6 +78,13 @@ func (h reportHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		h.writeMessage(w, q, &Error{http.StatusBadRequest, "Invalid request", flagsToParameters.Replace(err.Error())})
 		return
+	}
+	if q.format == formatChats {
+		if refusal := h.refuseChats(r, q.feedback); refusal != nil {
+			h.writeMessage(w, q, refusal)
+			return
+		}
+		q.format = "csv"
 	}
 	j := h.join(key, h.engine)
 	if j == nil {
@@ -161,10 +171,13 @@ func parseReportRequest(r *http.Request) (reportRequest, error) {
 		}
 		return v
 	}
-	q := reportRequest{selection: selection{strings.TrimSpace(get("from")), strings.TrimSpace(get("to")), get("bot"), get("channel")}}
+	var q reportRequest
+	q.selection = selection{from: strings.TrimSpace(get("from")), to: strings.TrimSpace(get("to")), bot: get("bot"), channel: get("channel")}
 	q.format = cmp.Or(strings.ToLower(get("format")), "html")
-	if contentTypes[q.format] == "" {
-		err = fmt.Errorf(`invalid "format": expected html, csv or json, but got %q`, q.format)
+	if q.format == formatChats {
+		q.feedback = get("feedback")
+	} else if contentTypes[q.format] == "" {
+		err = fmt.Errorf(`invalid "format": expected html, csv, json or chats, but got %q`, q.format)
 		q.format = "html"
 	}
 	if slices.ContainsFunc(values["segment"], func(v string) bool { return v != "" }) {

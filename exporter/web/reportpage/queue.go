@@ -38,6 +38,8 @@ type Config struct {
 	Chats   report.ChatsCommand // may be nil
 
 	Cause func(incident.Subject) incident.Cause // returns the likely cause of an open incident; may be nil
+
+	Downloads ChatDownloads // nil if they are disabled
 }
 
 // Reporter calculates the reports for /report, one at a time. Identical requests share a calculation,
@@ -194,6 +196,9 @@ func (r *Reporter) run(ctx context.Context, j *reportJob, e Engine) {
 		return // The job was abandoned, or the cache was reset.
 	}
 	delete(r.jobs, j.key)
+	if j.key.feedback != "" {
+		return // Chat IDs must not stay in memory.
+	}
 	j.expires = time.Now().Add(j.result.cacheTime(took))
 	r.cache = append(r.cache, j)
 	size := 0

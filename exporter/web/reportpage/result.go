@@ -15,6 +15,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // Error is a message that clients receive instead of a report.
@@ -54,16 +55,11 @@ func (r *Reporter) calculate(ctx context.Context, j *reportJob, e Engine) (resul
 	}()
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
-	s := j.key.selection
-	made, err := r.make(ctx, s, j)
-	if s.from == "" && errors.Is(err, report.ErrNoData) { // A new installation has no data for last week.
-		s.from, s.to = r.existingData(err)
-		made, err = r.make(ctx, s, j)
-	}
-	if err == nil {
-		made.Why = r.cfg.Why
-		made.Chats = r.cfg.Chats
-		result, err = renderReport(made, j.key.controls(e, r.cfg.Zone))
+	var err error
+	if j.key.feedback != "" {
+		result, err = r.exportChats(ctx, j.key.selection)
+	} else {
+		result, err = r.makeAndRender(ctx, j, e)
 	}
 	if err != nil {
 		return reportResult{err: r.explain(ctx, err)}
@@ -71,12 +67,36 @@ func (r *Reporter) calculate(ctx context.Context, j *reportJob, e Engine) (resul
 	return result
 }
 
-func (r *Reporter) make(ctx context.Context, s selection, j *reportJob) (*report.Report, error) {
+func (r *Reporter) makeAndRender(ctx context.Context, j *reportJob, e Engine) (reportResult, error) {
+	s := j.key.selection
+	made, err := r.make(ctx, s, j)
+	if s.from == "" && errors.Is(err, report.ErrNoData) { // A new installation has no data for last week.
+		s.from, s.to = r.existingData(err)
+		made, err = r.make(ctx, s, j)
+	}
+	if err != nil {
+		return reportResult{}, err
+	}
+	made.Why = r.cfg.Why
+	made.Chats = r.cfg.Chats
+	made.DownloadsSince = r.downloadsSince(ctx)
+	return renderReport(made, j.key.controls(e, r.cfg.Zone))
+}
+
+func (r *Reporter) periodOf(s selection) (report.Period, error) {
 	// A period ends at a full second. Round up, so that it includes the latest event.
 	now := time.Now().Add(time.Second - time.Nanosecond)
 	period, err := report.ParsePeriod(s.from, s.to, now, r.cfg.Zone)
 	if err != nil { // The request was valid, so the period has become empty, as "today" is at midnight.
-		return nil, fmt.Errorf("%w: %w", report.ErrNoData, err)
+		return period, fmt.Errorf("%w: %w", report.ErrNoData, err)
+	}
+	return period, nil
+}
+
+func (r *Reporter) make(ctx context.Context, s selection, j *reportJob) (*report.Report, error) {
+	period, err := r.periodOf(s)
+	if err != nil {
+		return nil, err
 	}
 	if j.key.approximate {
 		period = period.Approximate()
@@ -133,7 +153,7 @@ func renderReport(r *report.Report, c htmlpage.Controls) (reportResult, error) {
 	if err != nil {
 		return reportResult{}, fmt.Errorf("render html: %w", err)
 	}
-	result := reportResult{page: page, files: map[string][]byte{}, fileName: reportFileName(r.Period, c.Bot, c.Channel)}
+	result := reportResult{page: page, files: map[string][]byte{}, fileName: fileName("bot-report", r.Period.TimeRange, c.Bot, c.Channel)}
 	for format, write := range map[string]func(io.Writer) error{"csv": r.CSV, "json": r.JSON} {
 		var b bytes.Buffer
 		if err := write(&b); err != nil {
@@ -150,9 +170,9 @@ func union(a, b []string) []string {
 
 var unsafeInFileName = regexp.MustCompile(`[^\pL\pN]+`)
 
-// reportFileName returns a name such as bot-report_2026-12-14_2026-12-20_shop.
-func reportFileName(p report.Period, filters ...string) string {
-	parts := []string{"bot-report", p.From.Format(time.DateOnly), p.To.Add(-time.Nanosecond).Format(time.DateOnly)}
+// fileName returns a name such as bot-report_2026-12-14_2026-12-20_shop.
+func fileName(prefix string, p timetext.TimeRange, filters ...string) string {
+	parts := []string{prefix, p.From.Format(time.DateOnly), p.To.Add(-time.Nanosecond).Format(time.DateOnly)}
 	for _, name := range filters {
 		name = strings.Trim(unsafeInFileName.ReplaceAllString(name, "-"), "-")
 		if name != "" {

@@ -89,7 +89,7 @@ func TestReportParametersAndFileNamesAreLimited(t *testing.T) {
 		assert.Equal(t, valid, err == nil, length)
 	}
 	day := report.PeriodOf(time.Unix(0, 0), time.Unix(0, 0), time.UTC)
-	assert.Equal(t, "bot-report_1970-01-01_1970-01-01_"+strings.Repeat("é", 40), reportFileName(day, "/", strings.Repeat("é", 41)))
+	assert.Equal(t, "bot-report_1970-01-01_1970-01-01_"+strings.Repeat("é", 40), fileName("bot-report", day.TimeRange, "/", strings.Repeat("é", 41)))
 }
 
 func TestOnlyThePageMayRoundItsPeriod(t *testing.T) {

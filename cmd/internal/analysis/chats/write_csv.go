@@ -15,6 +15,7 @@ import (
 // Table selects the rows and the format of the exported table.
 type Table struct {
 	Span     timetext.TimeRange // only chats that started within this range are written
+	Closed   timetext.TimeRange // if set, only chats that a report on this period counts as closed are written
 	Feedback []string           // if not empty, only chats with one of these values in the column "feedback" are written
 	Zone     *time.Location     // time zone of the start times
 	// Excel selects tab-separated UTF-16 instead of RFC 4180 CSV in UTF-8. Excel reads that format the
@@ -27,6 +28,11 @@ func (t Table) selects(c *Record) bool {
 	start := time.Unix(0, c.Start)
 	endsEarlier := !t.Span.To.IsZero() && !start.Before(t.Span.To)
 	if start.Before(t.Span.From) || endsEarlier {
+		return false
+	}
+	closed := time.Unix(0, c.endedAt)
+	isCounted := closed.After(t.Closed.From) && !closed.After(t.Closed.To)
+	if !t.Closed.To.IsZero() && !isCounted {
 		return false
 	}
 	if len(t.Feedback) == 0 {

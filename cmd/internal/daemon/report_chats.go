@@ -1,0 +1,107 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"slices"
+	"time"
+
+	toolkit "github.com/prometheus/exporter-toolkit/web"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/throttle"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/web"
+	"github.com/bot-exporter/bot-exporter/exporter/web/reportpage"
+)
+
+// checkChatDownloads returns an error if the flags would show chat IDs to other machines without authentication.
+func (f *reportFlags) checkChatDownloads(server *toolkit.FlagConfig) error {
+	if !f.chatDownloads {
+		return nil
+	}
+	if !f.enabled {
+		return errors.New("--web.enable-chat-downloads needs the report page; remove --no-web.report")
+	}
+	config, err := readWebConfig(*server.WebConfigFile)
+	if err != nil {
+		return fmt.Errorf("--web.config.file: %w", err)
+	}
+	isPublic := slices.ContainsFunc(*server.WebListenAddresses, func(address string) bool { return !isLoopback(address) })
+	mayBePublic := isPublic || *server.WebSystemdSocket
+	if mayBePublic && !config.authenticates() {
+		return errors.New("--web.enable-chat-downloads requires authentication unless the exporter listens only on loopback, because " +
+			"chat IDs can identify people; add basic_auth_users to --web.config.file, or set --web.listen-address=127.0.0.1:9850")
+	}
+	return nil
+}
+
+func isLoopback(address string) bool {
+	host, _, _ := net.SplitHostPort(address)
+	return host == "localhost" || net.ParseIP(host).IsLoopback()
+}
+
+// chatDownloads implements [reportpage.ChatDownloads] by replaying the stream.
+type chatDownloads struct {
+	*streamReader
+	webConfigFile string
+}
+
+var errStreamTooLarge = &reportpage.Error{Status: http.StatusUnprocessableEntity, Title: "The stream is too large",
+	Text: "The exporter cannot replay so many events while it is counting. Run bot-exporter chats --feedback=TYPE instead."}
+
+// Allow reads the web configuration for each request, as the server does, because its users can be removed at any time.
+func (c chatDownloads) Allow(r *http.Request) *reportpage.Error {
+	if config, err := readWebConfig(c.webConfigFile); err == nil && config.authenticates() {
+		return nil
+	}
+	if isLoopback(r.RemoteAddr) && !web.IsUntrustedHost(r.Host, nil) {
+		return nil
+	}
+	return &reportpage.Error{Status: http.StatusForbidden, Title: "Chat downloads require authentication",
+		Text: "Open the report at 127.0.0.1 or localhost, or add basic_auth_users to --web.config.file."}
+}
+
+func (c chatDownloads) Since(ctx context.Context) (time.Time, error) {
+	extent, err := c.extent(ctx)
+	switch {
+	case err != nil:
+		return time.Time{}, err
+	case extent.Messages == 0:
+		return time.Time{}, fmt.Errorf("%w: the stream is empty", report.ErrNoData)
+	case extent.Messages > c.maxMessages:
+		return time.Time{}, errStreamTooLarge
+	default:
+		return extent.From, nil
+	}
+}
+
+func (c chatDownloads) Write(ctx context.Context, w io.Writer, of report.Pair, closed timetext.TimeRange, feedback string) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	cfg := c.engine.ConfiguredSettings().KPIs
+	rows, set := chats.NewRows(cfg)
+	rows.Bot = of.Bot
+	rows.Channel = of.Channel
+	source := c.events(cancel, report.Period{}, count.StreamOptions{MaxMessages: c.maxMessages, Progress: func(_, _ uint64) {}})
+	_, err := source.Run(ctx, set)
+	if errors.Is(err, throttle.ErrMemory) {
+		return errStreamTooLarge
+	}
+	if isReadFailure(err) {
+		return err
+	}
+	rows.Senders.Add(c.counted().Senders)
+	rows.Finish()
+	if err := rows.CheckFilterMatched(set); err != nil {
+		return fmt.Errorf("%w: %w", report.ErrNoData, err)
+	}
+	_, err = rows.Write(w, chats.Table{Closed: closed, Feedback: []string{feedback}, Zone: cfg.Session.Location})
+	return err
+}
