@@ -134,14 +134,15 @@ func incidentViewsUpTo(length rules.Duration) (indexes []string) {
 }
 
 // withIncidentView adds the label incidentView for the age of each alert. A learned alert is as old as its subject's
-// open incident. If there are several, the latest decides, so that no link flattens an incident.
+// open incident, or as that incident's recovery. If there are several, the latest decides, so that no link flattens a change.
 func (b *board) withIncidentView(e promql.Expr) promql.Expr {
 	subject := []metric.Label{metric.Bot, metric.Channel, alertSegment, alertTool}
 	alert := append([]metric.Label{alertName, alertBaseline}, subject...)
-	incidentStart := b.of(collectors.IncidentStart).Each().Where(">", 0).Max(subject...)
+	recovery := b.allBots().Of(collectors.IncidentRecovery).Each().Where(">", 0)
+	lastChange := recovery.Or(b.allBots().Of(collectors.IncidentStart).Each().Where(">", 0)).Max(subject...)
 	isLearned := promql.Scope{}.Of(alerts).Is(alertBaseline, learnedRule).Each().Max(alert...)
 	activeSince := promql.Scope{}.Of(alertsActiveSince).Each().Min(alert...)
-	start := isLearned.MulCopying(nil, incidentStart, subject...).Or(activeSince)
+	start := isLearned.MulCopying(nil, lastChange, subject...).Or(activeSince)
 
 	views := rules.IncidentViews()
 	age := promql.Time().Sub(start).Div(promql.Number(time.Duration(views[0].Window).Seconds()))
@@ -174,12 +175,9 @@ func (b *board) alertList() *panel {
 		labelColumn("Alert", alertName, minWidth(230), linked(toDashboard)).
 		labelColumn("Bot", metric.Bot, minWidth(80)).
 		labelColumn("Channel", metric.Channel).
-		labelColumn("Segment", alertSegment).
-		labelColumn("Tool", alertTool)
-	if len(b.alertsByCauseKPI()) > 0 {
-		p.labelColumn("Likely cause", self.Cause, minWidth(260))
-	}
-	p.labelColumn("Severity", severity, cellWidth(84), coloredText(), mapped(severityMapping)).
+		labelColumn("Segment", alertSegment, minWidth(108)).
+		labelColumn("Tool", alertTool, minWidth(108)).
+		labelColumn("Severity", severity, cellWidth(84), coloredText(), mapped(severityMapping)).
 		addColumn(alertModule.Name, alertModule.Name, hide()).
 		addColumn(alertRule.Name, "Range", append(hide(), mapped(b.rangeMappings()...))).
 		addColumn(alertState.Name, "Runbook", b.runbookCell())
@@ -191,7 +189,10 @@ func (b *board) alertList() *panel {
 		Min(append(subject, severity, alertModule, alertRule, alertState)...)
 	since = b.withLikelyCause(since)
 	since = withBotAndChannel(promql.Number(1000).Mul(since)).ReplaceLabel(severity, severity, "info", infoSortedLast)
-	p.column("Since", since, unit("time:[firing since] MMM D, HH:mm"), cellWidth(210))
+	p.column("Since", since, unit("time:[firing since] MMM D, HH:mm"), cellWidth(196))
+	if len(b.alertsByCauseKPI()) > 0 {
+		p.labelColumn("Likely cause", self.Cause, minWidth(260)) // comes last, so that a narrow screen cuts off nothing else
+	}
 
 	o := options[table.Options](p)
 	o.ShowHeader = false // leaves room for another alert
@@ -239,7 +240,7 @@ func (b *board) runbookCell() []field {
 	}
 	link := linkTo("Open the runbook", strings.TrimSuffix(dir, "/")+"/${__data.fields.Alert}.md")
 	link.TargetBlank = new(true)
-	return []field{cellWidth(100), linked(link), mapped(anyTextAs("Runbook"))}
+	return []field{cellWidth(90), linked(link), mapped(anyTextAs("Runbook"))}
 }
 
 // alertHistory shows which alerts fired in the last week, how often and for how long. Simultaneous

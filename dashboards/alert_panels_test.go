@@ -2,6 +2,7 @@ package dashboards
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -133,4 +134,65 @@ func TestAlertListSortsInfoLast(t *testing.T) {
 	for i, name := range []string{"Botcritical", "Botwarning", "Botinfo"} {
 		assert.Contains(t, rows[i], name)
 	}
+}
+
+// overridesOf returns the settings of the query or the column with the given name.
+func overridesOf(p *Panel, name string) map[string]any {
+	settings := map[string]any{}
+	for _, o := range p.FieldConfig.Overrides {
+		if o.Matcher.Options == name {
+			for _, property := range o.Properties {
+				settings[property.Id] = property.Value
+			}
+		}
+	}
+	return settings
+}
+
+// A column appears only if an alert has its label, and no alert has more than one of a segment, a tool and a cause.
+func TestAlertListFitsALaptop(t *testing.T) {
+	const gridColumn, margin = 56, 28 // pixels on a screen that is 1366 wide
+	for _, d := range allDashboards(t) {
+		for _, p := range d.Panels {
+			if *p.Title != "Firing alerts" {
+				continue
+			}
+			width := func(column string) int {
+				fixed, _ := overridesOf(&p, column)["custom.width"].(int)
+				least, _ := overridesOf(&p, column)["custom.minWidth"].(int)
+				return max(fixed, least)
+			}
+			total := max(width("Segment"), width("Tool"), width("Likely cause"))
+			for _, column := range []string{"Alert", "Bot", "Channel", "Severity", "Runbook", "Since"} {
+				require.Positive(t, width(column), column)
+				total += width(column)
+			}
+			assert.LessOrEqual(t, total, int(p.GridPos.W)*gridColumn-margin, d.UID)
+		}
+	}
+}
+
+// Grafana prints the name of a missing label in a title or text, and skips it in the tags.
+func TestAnnotationsHaveOptionalLabelsOnlyAsTags(t *testing.T) {
+	optional := map[string]string{"Alerts": "bot,channel", "Incidents": "tool,segment,evaluator", "Recoveries": "tool,segment,evaluator"}
+	for _, a := range allDashboards(t)[0].Classic.Annotations.List {
+		kind, _, _ := strings.Cut(a.Name, " ")
+		if names, ok := optional[kind]; ok {
+			assert.Equal(t, names, *a.TagKeys)
+			assert.NotRegexp(t, regexp.QuoteMeta("{{")+anyOf(strings.Split(names, ",")), *a.TitleFormat+*a.TextFormat)
+			delete(optional, kind)
+		}
+	}
+	assert.Empty(t, optional, "these annotations are missing")
+}
+
+func TestRecoveryIsMarkedUnlessTheIncidentRelapsed(t *testing.T) {
+	var h promtest.History
+	h.Load(t, time.Hour, `bot_incident_recovery_start_timestamp_seconds{bot="fixed"} 0 0 5000`)
+	h.Load(t, time.Hour, `bot_incident_recovery_start_timestamp_seconds{bot="relapsed"} 0 3000 0`)
+	v := View{Range: 2 * time.Hour, Step: time.Hour, End: time.Unix(7200, 0)}
+	annotations := allDashboards(t)[0].Classic.Annotations.List
+	marks := h.Over(t, v.Fill(*annotations[len(annotations)-1].Expr), time.Unix(0, 0), v.End, v.Step)
+	require.Len(t, marks, 1)
+	assert.InDelta(t, 5_000_000, marks[0].Floats[0].F, 0)
 }

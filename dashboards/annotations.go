@@ -16,8 +16,9 @@ import (
 // arguments of the suggested command, such as "verdict --bot=shop".
 var verdictArgs = metric.Label{Name: "verdict"}
 
-// addAnnotations marks firing alerts, exporter starts, bot releases and the starts of incidents on all charts. Grafana shows
-// the annotation names above the charts, so the names double as a legend.
+// addAnnotations marks firing alerts, exporter starts, bot releases and incidents on all charts. Grafana shows
+// the annotation names above the charts, so the names double as a legend. Labels that can be missing
+// belong in the tags, because Grafana would print their names in a title or text.
 func (b *board) addAnnotations() {
 	add := func(name string, e promql.Expr, color, title, text, tags string) *dashboard.AnnotationQuery {
 		expr, err := e.PromQL()
@@ -33,7 +34,7 @@ func (b *board) addAnnotations() {
 	}
 	firing := b.firingAlerts().EachOver("max_over_time", promql.Interval).Max(alertName, metric.Bot, metric.Channel)
 	// One alert would shade every chart, including the healthy ones, so users have to switch these on.
-	add("Alerts (orange)", firing, negative, "{{alertname}}", "{{bot}} {{channel}}", "bot,channel").Enable = false
+	add("Alerts (orange)", firing, negative, "Firing alert", "{{alertname}}", "bot,channel").Enable = false
 	started := add("Exporter starts (blue)", promql.Expr{}, primary, "{{instance}} started", "version {{version}}", "")
 	inStep := func(d *metric.Def) string {
 		return fmt.Sprintf("last_over_time(%s{%s}[%s]%s)", d.Name, strings.Join(b.scope.Target, ","), promql.Interval, promql.NextStep)
@@ -52,17 +53,25 @@ func (b *board) addAnnotations() {
 				"{{verdict}}", "bot")
 		}
 	}
-	if b.UID != healthUID {
-		starts := b.markedIncidents().EachOver("max_over_time", promql.Interval)
-		subject := []metric.Label{collectors.BaselineKPI, metric.Bot, metric.Channel, collectors.Tool, collectors.Segment, collectors.Evaluator}
-		millis := promql.Number(1000).Mul(starts.Where(">", 0).Max(subject...))
-		began := add("Incidents (yellow)", millis, third, "Incident began: {{kpi}}", legendOf(subject[1:]...), "bot,channel")
-		began.UseValueForTime = new(true)
+	if b.UID == healthUID {
+		return
 	}
+	markTimes := func(name string, times promql.Expr, color, title string) *dashboard.AnnotationQuery {
+		subject := []metric.Label{collectors.BaselineKPI, metric.Bot, metric.Channel, collectors.Tool, collectors.Segment, collectors.Evaluator}
+		millis := promql.Number(1000).Mul(times.Where(">", 0).Max(subject...))
+		mark := add(name, millis, color, title, "{{bot}} {{channel}}", "tool,segment,evaluator")
+		mark.UseValueForTime = new(true)
+		return mark
+	}
+	starts := b.markedIncidents(collectors.IncidentStart).EachOver("max_over_time", promql.Interval)
+	markTimes("Incidents (yellow)", starts, third, "Incident began: {{kpi}}")
+	// The exporter withdraws a recovery after a relapse, so only the end of the time range counts. The mark is too rare for a switch.
+	recoveries := b.markedIncidents(collectors.IncidentRecovery).AtEnd().Each()
+	markTimes("Recoveries (green)", recoveries, positive, "Probably back to usual: {{kpi}}").Hide = new(true)
 }
 
-// markedIncidents selects the starts of the incidents of a dashboard's own baselines, or of all baselines if it has none.
-func (b *board) markedIncidents() promql.Selector {
+// markedIncidents selects a gauge for the incidents of a dashboard's own baselines, or of all baselines if it has none.
+func (b *board) markedIncidents(d *metric.Def) promql.Selector {
 	var own []string
 	for _, m := range collectors.Catalog() {
 		for _, baseline := range m.Baselines {
@@ -72,7 +81,7 @@ func (b *board) markedIncidents() promql.Selector {
 		}
 	}
 	if len(own) == 0 {
-		return b.of(collectors.IncidentStart)
+		return b.of(d)
 	}
-	return b.of(collectors.IncidentStart).Is(collectors.BaselineKPI, own...)
+	return b.of(d).Is(collectors.BaselineKPI, own...)
 }

@@ -39,7 +39,7 @@ func chatsModule() module {
 func (b *board) containmentTrend() *panel {
 	notAbandoned := promql.Number(1).Sub(b.ratePeaks(collectors.AbandonedChats))
 	return b.rateTrendOver(collectors.Containment, nil, wholeDays).
-		withShortWindow(latestPoint, b.trailing(collectors.Containment, smoothing, ""), second).
+		withShortWindow(nameWithWindow("rate", smoothing), b.trailing(collectors.Containment, smoothing, ""), second).
 		withPeaks("not abandoned, "+peakLine, "the percentage of chats that were not abandoned", overWholeDays, notAbandoned).
 		noValue(noClosedChats)
 }

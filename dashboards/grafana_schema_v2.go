@@ -145,6 +145,7 @@ func annotationV2(a *dashboard.AnnotationQuery) v2.AnnotationQueryKind {
 	k := v2.NewAnnotationQueryKind()
 	k.Spec.Name = a.Name
 	k.Spec.Enable = a.Enable
+	k.Spec.Hide = a.Hide != nil && *a.Hide
 	k.Spec.IconColor = a.IconColor
 	k.Spec.Query = queryV2(prometheus.Dataquery{RefId: &a.Name, Expr: *a.Expr})
 	k.Spec.LegacyOptions = object{

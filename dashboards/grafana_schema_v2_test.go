@@ -65,7 +65,7 @@ func toClassic(d object) object {
 		variables = append(variables, toClassicVariable(jsonPath(v, "kind"), jsonPath(v, "spec")))
 	}
 	for _, m := range jsonList(jsonPath(spec, "annotations")) {
-		mark := pickNonZero(jsonPath(m, "spec"), "name", "iconColor")
+		mark := pickNonZero(jsonPath(m, "spec"), "name", "iconColor", "hide")
 		mark["enable"] = jsonPath(m, "spec", "enable")
 		maps.Copy(mark, jsonPath(m, "spec", "legacyOptions").(object))
 		mark["datasource"], mark["expr"] = datasourceOf(jsonPath(m, "spec", "query")), jsonPath(m, "spec", "query", "spec", "expr")

@@ -84,15 +84,17 @@ func handoverBoard(b *board) {
 	accepted := b.of(collectors.HandoverWait).Count().Increase(promql.Interval)
 	q := b.alertLimits[collectors.WaitForOperator.Name].Quantile
 
-	b.statusLine(b.stat("Waiting for a human agent", "Number of users who are waiting for a human agent to join their chat, and the "+
+	b.statusLine()
+	waitingNow := b.stat("Waiting for a human agent", "Number of users who are waiting for a human agent to join their chat, and the "+
 		"longest current wait. Users who asked more than an hour ago are not counted, because they have probably "+
 		"left."+requiresNote(collectors.WaitingNow)).
 		instant("users", waiting.Sum()).
 		instant("longest wait", oldest.Max(), units[collectors.UnitSeconds]...).
-		noValue(noAccepted).withWidth(5).atPresent())
+		noValue(noAccepted).withWidth(5).atPresent()
 	b.alertCharts(
 		b.linkToBreakdowns(b.handoverTrend()).watchedBy("BotHandoverFell"),
 		b.quantileTrend("Handover wait time", "the time that users wait for a human agent", collectors.WaitForOperator).noValue(noAccepted),
+		waitingNow,
 		b.longestWaitChart(),
 		b.lines("Accepted and missed handovers", "Number of waits for a human agent that ended. A handover is missed if the chat closed "+
 			"before a human agent joined.").

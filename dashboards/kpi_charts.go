@@ -18,11 +18,11 @@ import (
 // chartHeight is the height of the first line of charts, which ends with a laptop's first screen.
 const chartHeight = 7
 
-// alertCharts places three or more charts in two lines. They fill the first screen below the status line, so
+// alertCharts places three or more panels in two lines. They fill the first screen below the status line, so
 // the link of any alert opens with its chart in view.
 func (b *board) alertCharts(charts ...*panel) {
-	b.line(6, charts[:2]...)
-	for _, p := range charts[2:] {
+	b.line(chartHeight, charts[:2]...)
+	for _, p := range ofType(charts[2:], "timeseries") {
 		options[timeseries.Options](p).Legend.Placement = common.LegendPlacementRight // leaves more height for the lines
 	}
 	b.line(5, charts[2:]...)
@@ -108,7 +108,7 @@ func (p *panel) withThresholds(k collectors.KPI) *panel { return p.withScaledThr
 func (p *panel) withScaledThresholds(k collectors.KPI, scale axisScale) *panel {
 	l, ok := p.board.limitOf(k)
 	p.watchedBy(l.alerts...)
-	if !ok {
+	if !ok || l.noLine {
 		return p
 	}
 	l.Critical /= float64(scale)

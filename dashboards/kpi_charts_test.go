@@ -133,7 +133,7 @@ func TestRateChartShowsAnIncidentAtLowVolume(t *testing.T) {
 	chart := findPanel(t, allDashboards(t), "bot-chats", "Abandonment rate over time")
 
 	lines := chartLines(t, chart, h, day, time.Unix(0, 0).Add(day-time.Minute), ".*")
-	assert.InDelta(t, 2.0/3, requireLine(t, chart, lines, latestPoint)[0], 0.01)
+	assert.InDelta(t, 2.0/3, requireLine(t, chart, lines, "rate ($smoothing)")[0], 0.01)
 	assert.Positive(t, slices.Min(requireLine(t, chart, lines, "rate")), "the three chats of a calm window are too few for a rate")
 }
 

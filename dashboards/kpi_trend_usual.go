@@ -16,11 +16,12 @@ const badDayLine, thresholdLine = "ordinary bad day", "threshold"
 
 // Sentences for the descriptions of trends with a usual value.
 const (
-	anySampleNote = " During an incident, it needs only one."
-	usualNote     = "\n\nThe dashed green line is the usual value at that time, once the exporter has learned it. " +
-		"Vertical purple lines mark releases. Vertical yellow lines mark the start of an incident."
-	badDayNote = "\n\nThe green area is the range of an ordinary bad day. A small sample can exceed it by chance. The alert's default " +
-		"threshold (dashed orange) appears only while there is no usual value, or if the alert fires because of that threshold."
+	anySampleNote        = " During an incident, it needs only one."
+	usualNote            = "\n\nThe dashed green line is the usual value at that time, once the exporter has learned it."
+	markerNote           = "\n\nVertical lines mark releases (purple), the start of an incident (yellow), and its likely recovery (green)."
+	badDayNote           = "\n\nThe green area is the range that chance and an ordinary bad day explain. It is wider if there are few events."
+	defaultThresholdNote = "\n\nThe alert's default threshold (dashed orange) appears only while there is no usual value, or if the " +
+		"alert fires because of that threshold."
 )
 
 func (b *board) ofBaseline(d *metric.Def, baseline *collectors.Baseline) promql.Selector {
@@ -29,24 +30,26 @@ func (b *board) ofBaseline(d *metric.Def, baseline *collectors.Baseline) promql.
 
 func lowIsBad(baseline *collectors.Baseline) bool { return baseline.Scale.Worst < baseline.Scale.Best }
 
-// perObservation averages one of a baseline's counters over a trailing window.
-func (b *board) perObservation(baseline *collectors.Baseline, total promql.Expr, w promql.Window, by ...metric.Label) promql.Expr {
-	return total.Per(b.ofBaseline(collectors.BaselineObservations, baseline).In(b.sampled(w), by...))
-}
-
 // usualOver returns the value that a baseline expected in a trailing window.
 func (b *board) usualOver(baseline *collectors.Baseline, w promql.Window, by ...metric.Label) promql.Expr {
-	return b.perObservation(baseline, b.ofBaseline(collectors.BaselineExpected, baseline).In(b.sampled(w), by...), w, by...)
+	total := func(d *metric.Def) promql.Expr { return b.ofBaseline(d, baseline).In(b.sampled(w), by...) }
+	return total(collectors.BaselineExpected).Per(total(collectors.BaselineObservations))
 }
 
-// badDay returns the worst value of an ordinary bad day in the window under "Smoothing".
-func (b *board) badDay(baseline *collectors.Baseline, by ...metric.Label) promql.Expr {
-	expected := b.ofBaseline(collectors.BaselineExpected, baseline).In(b.sampled(smoothing), by...)
-	tolerance := b.ofBaseline(collectors.BaselineTolerance, baseline).In(b.sampled(smoothing), by...)
+// badDay returns the worst value that chance and an ordinary bad day explain in the window under "Smoothing".
+func (b *board) badDay(baseline *collectors.Baseline, minSample int) promql.Expr {
+	const standardErrors = 3
+	total := func(d *metric.Def) promql.Expr { return b.ofBaseline(d, baseline).In(b.sampled(smoothing)) }
+	observations := total(collectors.BaselineObservations)
+	// The range stops widening below the line's minimum sample. Otherwise it would fill the chart at night, and cover a total failure.
+	shareOfMinSample := observations.Div(promql.Number(float64(minSample))).Func("clamp_max", 1)
+	chance := promql.Number(standardErrors).Squared().Mul(total(collectors.BaselineVariance)).Mul(shareOfMinSample)
+	margin := total(collectors.BaselineTolerance).Squared().Add(chance).Func("sqrt")
+	expected := total(collectors.BaselineExpected)
 	if lowIsBad(baseline) {
-		return b.perObservation(baseline, expected.Sub(tolerance), smoothing, by...)
+		return expected.Sub(margin).Per(observations).Func("clamp_min", baseline.Scale.Worst)
 	}
-	return b.perObservation(baseline, expected.Add(tolerance), smoothing, by...)
+	return expected.Add(margin).Per(observations).Func("clamp_max", baseline.Scale.Worst)
 }
 
 // duringIncident has a series for each subject at the times at which it had an incident. The exporter reports an incident
@@ -57,40 +60,41 @@ func (b *board) duringIncident(baseline *collectors.Baseline, by ...metric.Label
 	return start.Each().Where(">", 0).Or(stillOpen).Max(by...)
 }
 
-// withUsual adds a line with a KPI's usual value, and the range of an ordinary bad day or the KPI's thresholds.
+// withUsual adds a line with a KPI's usual value, the range of an ordinary bad day, and the KPI's thresholds.
 func (p *panel) withUsual(k collectors.KPI, baseline *collectors.Baseline) *panel {
-	*p.Description += usualNote
+	*p.Description += usualNote + markerNote
 	usual := p.board.usualOver(baseline, smoothing)
-	badDay := p.board.badDay(baseline)
+	badDay := p.board.badDay(baseline, minSampleOf(k))
 	if k.LowIsBad != lowIsBad(baseline) { // the chart shows the opposite share
 		usual = promql.Number(1).Sub(usual)
 		badDay = promql.Number(1).Sub(badDay)
 	}
 	p.series(usualLine, usual, color(positive), dashes())
-	if !k.LowIsBad {
-		return p.withBadDay(k, baseline, badDay, custom("fillBelowTo", usualLine))
+	// The overview has no range, because its long windows and its totals over all bots would put real incidents inside it.
+	if p.board.UID != overviewUID && p.board.thresholdGivesWay(k) {
+		p.addBadDay(k, badDay)
 	}
-	p.withBadDay(k, baseline, badDay, custom("fillOpacity", 0))
-	if p.board.thresholdGivesWay(k) {
-		p.override("byName", usualLine, custom("fillBelowTo", badDayLine), custom("fillOpacity", badDayOpacity))
-	}
-	return p
+	return p.withApplicableThresholds(k, baseline)
 }
 
-const badDayOpacity = 15
+// addBadDay fills the area between the usual line and the worst value of an ordinary bad day.
+func (p *panel) addBadDay(k collectors.KPI, badDay promql.Expr) {
+	*p.Description += badDayNote
+	p.series(badDayLine, badDay, color(positive), custom("lineWidth", 0.5), custom("showPoints", common.VisibilityModeNever))
+	upper, lower := badDayLine, usualLine
+	if k.LowIsBad {
+		upper, lower = lower, upper
+	}
+	p.override("byName", upper, custom("fillBelowTo", lower), custom("fillOpacity", 15))
+}
 
-// withBadDay draws the range of an ordinary bad day in place of a default threshold. A threshold that the user chose stays.
-func (p *panel) withBadDay(k collectors.KPI, baseline *collectors.Baseline, badDay promql.Expr, fields ...field) *panel {
+// withApplicableThresholds draws a default threshold only while it applies. A threshold that the user chose is always drawn.
+func (p *panel) withApplicableThresholds(k collectors.KPI, baseline *collectors.Baseline) *panel {
 	b := p.board
 	if !b.thresholdGivesWay(k) {
 		return p.withThresholds(k)
 	}
-	*p.Description += badDayNote
-	area := []field{
-		color(positive), custom("lineWidth", 0.5), custom("fillOpacity", badDayOpacity), custom("showPoints", common.VisibilityModeNever),
-	}
-	p.series(badDayLine, badDay, slices.Concat(area, fields)...)
-
+	*p.Description += defaultThresholdNote
 	l, _ := b.limitOf(k)
 	learned := b.ofBaseline(collectors.BaselineObservations, baseline).AtEnd().Each().Where(">", 0)
 	crossed := b.firingAlerts().Is(alertName, l.alerts...).Not(alertBaseline, learnedRule).AtEnd().Each()

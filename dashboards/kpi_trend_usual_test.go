@@ -18,7 +18,7 @@ var usualHistoryEnd = time.Unix(0, 0).Add(5 * time.Hour)
 // loadBaseline adds the counters of a baseline with 100 observations in every step.
 func loadBaseline(t *testing.T, h *promtest.History, labels string, expected, tolerance int) {
 	t.Helper()
-	for name, step := range map[string]int{"observations": 100, "expected": expected, "tolerance": tolerance} {
+	for name, step := range map[string]int{"observations": 100, "expected": expected, "tolerance": tolerance, "variance": 0} {
 		h.Load(t, 5*time.Minute, fmt.Sprintf("bot_baseline_%s_total{%s} 0+%dx60", name, labels, step))
 	}
 }
@@ -40,7 +40,6 @@ func TestBadDayLiesOnTheWorseSideOfTheUsualValue(t *testing.T) {
 	}{
 		{"bot-chats", "Fallback rate over time", "fallback", 5, 3, 0.08},
 		{"bot-chats", abandonmentChart, "abandonment", 5, 4, 0.09},
-		{"bot-llm", llmErrorChart, "llm_errors", 1, 3, 0.04},
 		{"bot-feedback", "Positive feedback rate over time", "negative_feedback", 20, 10, 0.7},
 		{"bot-satisfaction", "CSAT score over time", "csat", 420, 30, 3.9},
 	} {
@@ -50,15 +49,32 @@ func TestBadDayLiesOnTheWorseSideOfTheUsualValue(t *testing.T) {
 	}
 }
 
-func TestToolChartPrefersTheBadDayOfTheToolWithAnIncident(t *testing.T) {
-	chart := findPanel(t, allDashboards(t), "bot-llm", "Tool error rate (all models)")
-	var h promtest.History
-	loadBaseline(t, &h, `kpi="tool_errors",tool="flaky"`, 30, 10)
-	loadBaseline(t, &h, `kpi="tool_errors",tool="search"`, 1, 3)
-	assert.InDelta(t, 0.4, requireLine(t, chart, chartLines(t, chart, h, time.Hour, usualHistoryEnd, ".*"), badDayLine)[0], 1e-9)
+func TestBadDayWidensForSmallSamples(t *testing.T) {
+	chart := findPanel(t, allDashboards(t), "bot-chats", abandonmentChart)
+	for name, c := range map[string]struct{ chats, usual, want float64 }{
+		"a huge sample":            {1e8, 0.1, 0.14},
+		"a large sample":           {900, 0.1, 0.15},
+		"the minimum sample":       {5, 0.1, 0.504},
+		"below the minimum sample": {1, 0.1, 0.504},
+		"the end of the scale":     {5, 0.8, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			const stepsInWindow = 36
+			var h promtest.History
+			for counter, perChat := range map[string]float64{"observations": 1, "expected": c.usual, "tolerance": 0.04, "variance": c.usual * (1 - c.usual)} {
+				h.Load(t, 5*time.Minute, fmt.Sprintf(`bot_baseline_%s_total{kpi="abandonment"} 0+%fx60`, counter, perChat*c.chats/stepsInWindow))
+			}
+			assert.InDelta(t, c.want, requireLine(t, chart, chartLines(t, chart, h, time.Hour, usualHistoryEnd, ".*"), badDayLine)[0], 0.001)
+		})
+	}
+}
 
-	h.Load(t, 5*time.Minute, `bot_incident_start_timestamp_seconds{kpi="tool_errors",tool="search"} 0x59 17000`)
-	assert.InDelta(t, 0.04, requireLine(t, chart, chartLines(t, chart, h, time.Hour, usualHistoryEnd, ".*"), badDayLine)[0], 1e-9)
+func TestOverviewHasTheUsualValueWithoutABadDay(t *testing.T) {
+	var h promtest.History
+	loadBaseline(t, &h, `kpi="csat"`, 420, 30)
+	lines := chartLines(t, findPanel(t, allDashboards(t), overviewUID, "CSAT score over time"), h, time.Hour, usualHistoryEnd, ".*")
+	assert.Contains(t, lines, usualLine)
+	assert.NotContains(t, lines, badDayLine)
 }
 
 func TestDefaultThresholdIsDrawnOnlyWhileItMatters(t *testing.T) {
@@ -101,5 +117,5 @@ func TestLineOfARareToolIsDrawnDuringAPastIncident(t *testing.T) {
 	assert.NotContains(t, chartLines(t, chart, h, 5*time.Hour, usualHistoryEnd, ".*"), "shop search")
 
 	h.Load(t, 5*time.Minute, `bot_incident_start_timestamp_seconds{bot="shop",kpi="tool_errors",tool="search"} 0x35 7200x11 0x12`)
-	assert.Equal(t, slices.Repeat([]float64{1}, 12), chartLines(t, chart, h, 5*time.Hour, usualHistoryEnd, ".*")["shop search"])
+	assert.Equal(t, slices.Repeat([]float64{1}, 30), chartLines(t, chart, h, 5*time.Hour, usualHistoryEnd, ".*")["shop search"])
 }

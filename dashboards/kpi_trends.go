@@ -39,8 +39,8 @@ func minSampleOf(k collectors.KPI) int {
 // Names of the series in a trend.
 const latestPoint, usualLine = "last $smoothing", "usual"
 
-// lastOf returns the name of the dot that ends a line over the given window.
-func lastOf(w promql.Window) string { return "last " + string(w) }
+// nameWithWindow returns the name of a series over a trailing window, such as "rate (1h)".
+func nameWithWindow(name string, w promql.Window) string { return name + " (" + string(w) + ")" }
 
 // trailingNote is a sentence for the descriptions of trends.
 const trailingNote = "\n\nEach point covers the $smoothing before it (see \"Smoothing\")."
@@ -98,9 +98,9 @@ func (p *panel) withShortWindow(name string, e promql.Expr, c string) *panel {
 	return p.series(name, e.InRangesUpTo(shortRange), color(c), custom("lineWidth", 1))
 }
 
-// faint draws the comparison period behind a trend. If its line ends early, the legend must not show the panel's text for missing data.
+// faint draws the comparison period behind a trend.
 func faint() []field {
-	return []field{color(neutral), custom("lineWidth", 0.5), setting("noValue", "–", nil)}
+	return []field{color(neutral), custom("lineWidth", 0.5)}
 }
 
 // kpiTrend charts a ratio or an average over a trailing window, and its values in the comparison period.
@@ -119,7 +119,7 @@ func (b *board) kpiTrend(title, description, legend string, k collectors.KPI, ba
 	}
 	// The dot stands for the line in the legend, because the line's last value is up to a step older.
 	return p.series(legend, b.trailingWithIncidents(baseline, k, w), color(primary), custom("fillOpacity", 10), notInLegend()).
-		latest(lastOf(w), b.scope.KPI(k, w, ""), color(primary)).
+		latest(nameWithWindow(legend, w), b.scope.KPI(k, w, ""), color(primary)).
 		series(comparedWith, b.trailing(k, w, compareOffset), faint()...)
 }
 
@@ -140,6 +140,10 @@ func (b *board) rateTrendOver(k collectors.KPI, baseline *collectors.Baseline, w
 	if l, ok := b.limitOf(k); ok && k.LowIsBad {
 		// Such a rate is normally high, so an axis from 0 would flatten its changes.
 		p.set(anyMinimum()).chart(func(c *timeseries.FieldConfig) {
+			if l.noLine {
+				c.AxisSoftMin = nil
+				return
+			}
 			c.AxisSoftMin = new(0.9 * l.Critical)
 			c.AxisSoftMax = new(min(1, 1.1*l.Warning)) // keeps the threshold visible if the rate is 0
 		})

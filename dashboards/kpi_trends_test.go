@@ -117,7 +117,7 @@ func TestShortRangeShowsEscalationsInTheChosenWindow(t *testing.T) {
 	assert.InDelta(t, 1, slices.Max(requireLine(t, chart, lines, "escalated")), 0.01)
 	chart = findPanel(t, allDashboards(t), overviewUID, containmentChart)
 	lines = linesInView(t, chart, h, v, ".*")
-	assert.InDelta(t, 0, slices.Min(requireLine(t, chart, lines, latestPoint)), 0.01)
+	assert.InDelta(t, 0, slices.Min(requireLine(t, chart, lines, "rate ($smoothing)")), 0.01)
 }
 
 func TestPeaksMarkOnlyTheHourThatIsMuchWorseThanItsDay(t *testing.T) {
@@ -184,7 +184,7 @@ func TestTrendShowsTheUsualValueOnceThereIsABaseline(t *testing.T) {
 	chart := findPanel(t, allDashboards(t), "bot-chats", abandonmentChart)
 	h, end := outageHistory(t, 8*day-time.Hour)
 	without := chartLines(t, chart, h, time.Hour, end, ".*")
-	assert.InDelta(t, 1.0/3, without[latestPoint][0], 0.01)
+	assert.InDelta(t, 1.0/3, without["rate ($smoothing)"][0], 0.01)
 	assert.Equal(t, []float64{0}, slices.Compact(without[comparedWith]))
 	assert.NotContains(t, without, usualLine)
 
@@ -213,5 +213,41 @@ func TestTrendsLeadToTheBreakdownsOfTheSameBotAndPeriod(t *testing.T) {
 			}
 		}
 		assert.Equal(t, want[d.UID], got, d.UID)
+	}
+}
+
+func TestLegendShowsADashForALineThatEndsEarly(t *testing.T) {
+	charts := 0
+	for _, d := range allDashboards(t) {
+		for _, p := range d.Panels {
+			if o, ok := p.Options.(*timeseries.Options); ok && slices.Contains(o.Legend.Calcs, "last") {
+				assert.Contains(t, p.FieldConfig.Defaults.Mappings, ifNull("–", neutral), *p.Title)
+				charts++
+			}
+		}
+	}
+	assert.Positive(t, charts)
+}
+
+func TestThresholdWithoutAnAlertIsDrawnOnlyIfChosen(t *testing.T) {
+	cfg, _, err := Load(strings.NewReader("thresholds: {containment: {critical: 0.5}, csat_response: {critical: 0.08}}"))
+	require.NoError(t, err)
+	chosen, err := All(cfg)
+	require.NoError(t, err)
+	for uid, title := range map[string]string{"bot-chats": containmentChart, "bot-satisfaction": "Survey response rate over time"} {
+		settings := findPanel(t, allDashboards(t), uid, title).FieldConfig.Defaults
+		assert.Nil(t, settings.Thresholds, title)
+		assert.Nil(t, settings.Custom.(*timeseries.FieldConfig).AxisSoftMin, "%s: the axis must follow the data", title)
+		assert.NotNil(t, findPanel(t, chosen, uid, title).FieldConfig.Defaults.Thresholds, title)
+	}
+}
+
+func TestChartsWithAUsualValueHaveTheFullHeight(t *testing.T) {
+	for _, d := range allDashboards(t) {
+		for _, p := range d.Panels {
+			if p.Type == "timeseries" && strings.Contains(*p.Description, usualNote) {
+				assert.GreaterOrEqual(t, int(p.GridPos.H), chartHeight, *p.Title)
+			}
+		}
 	}
 }

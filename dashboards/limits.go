@@ -17,6 +17,7 @@ type limit struct {
 	Limit
 	lowIsBad  bool
 	colorOnly bool // no alert has these thresholds
+	noLine    bool // charts omit the threshold, because no alert has it and the user did not choose it
 	alerts    []string
 	overrides []rules.OverriddenLimit
 	minCount  float64 // smallest sample for which a table shows a ratio
@@ -43,9 +44,11 @@ func (b *board) limitOf(k collectors.KPI) (limit, bool) {
 	switch k.Name {
 	case collectors.Containment.Name:
 		l.Limit = b.cfg.Thresholds.Containment
+		l.noLine = l.Limit == Defaults().Thresholds.Containment
 		l.colorOnly = true
 	case collectors.ResponseRate.Name:
 		l.Limit = b.cfg.Thresholds.CSATResponseRate
+		l.noLine = l.Limit == Defaults().Thresholds.CSATResponseRate
 		l.colorOnly = true
 	}
 	return l, l.Critical != 0 && isFinite(l.Warning+l.Critical)

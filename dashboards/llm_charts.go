@@ -22,9 +22,6 @@ const outageRate = 0.1
 // outageSuffix ends the legend of the rate in the short window.
 const outageSuffix = " (" + string(outageWindow) + ")"
 
-// incidentSuffix ends the legend of the latest rate of a subject with an open incident.
-const incidentSuffix = " (last " + string(smoothing) + ")"
-
 // errorRateChart charts the error rate that a baseline learns, with one line for each bot and each value of the
 // given labels that has had errors.
 func (b *board) errorRateChart(title, description string, baseline *collectors.Baseline, labels ...metric.Label) *panel {
@@ -35,30 +32,25 @@ func (b *board) errorRateChart(title, description string, baseline *collectors.B
 	failed := func(w promql.Window) promql.Expr { return b.scope.Count(k.Numerator, w, "", by...) }
 	// The failed calls select the providers and models, so the query for all calls needs no such filters.
 	all := func(w promql.Window) promql.Expr { return b.withoutFilters().Count(k.Denominator, w, "", by...) }
-	incident := b.duringIncident(baseline, subject...)
-	// Each subject gets its own minimum, so that the query reads all calls only once.
-	withErrors := b.scope.Series(k.Numerator.Series[0]).EachOver("last_over_time", smoothing).Aggregate("group", subject...)
-	minCalls := promql.Number(0).Mul(incident).Or(promql.Number(minTrendCalls).Mul(withErrors))
-	rate := failed(smoothing).Per(all(smoothing).CompareOn(">=", minCalls, subject...))
-	latestRate := failed(smoothing).Per(all(smoothing))
+	calls := all(smoothing)
+	duringIncident := calls.And(b.duringIncident(baseline, subject...), subject...)
+	rate := failed(smoothing).Per(calls.Where(">=", minTrendCalls).Or(duringIncident))
 	outage := failed(outageWindow).Div(all(outageWindow).Where(">=", minTrendCalls)).Where(">", outageRate)
-	outageNote := fmt.Sprintf(" Shaded areas show the rate over only %s, where that exceeds %v%%.", outageWindow, 100*outageRate)
+	outageNote := fmt.Sprintf(" Orange points show the rate over only %s, where that exceeds %v%%.", outageWindow, 100*outageRate)
 
-	// The usual line comes first, so that it takes up the green in Grafana's palette. The legend names the worst
-	// line first, even if its outage has ended. It also names the dots of an incident, which can be newer than the last step.
-	p := b.trend(title, description+trailingNote+minSampleNote(minTrendCalls, k)+anySampleNote+outageNote+usualNote).set(unit(unitShare)).
-		series(usualLine+", "+legendOf(subject...), b.usualOver(baseline, smoothing, subject...), color(positive), dashes(), notInLegend()).
-		series(legendOf(by...), rate).
-		latest(latestPoint+", "+legendOf(by...), latestRate, notInLegend()).
-		latest(legendOf(by...)+incidentSuffix, latestRate.And(incident, subject...), color(negative)).
-		series(legendOf(by...)+outageSuffix, outage, color(negative), custom("fillOpacity", 25),
-			custom("lineWidth", 1), custom("showPoints", common.VisibilityModeAlways), custom("pointSize", 4)).
-		withRankedLegend("Max", "max")
-
-	// The ranges of many subjects would hide each other, so the chart has the highest, preferably of a subject with an incident.
-	incidents := b.ofBaseline(collectors.IncidentStart, baseline).AtEnd().Each().Where(">", 0).Max(subject...)
-	subjects := incidents.OrElse(b.ofBaseline(collectors.BaselineObservations, baseline).Each().Max(subject...))
-	return p.withBadDay(k, baseline, b.badDay(baseline, subject...).And(subjects).Max(), notInLegend())
+	p := b.trend(title, description+trailingNote+minSampleNote(minTrendCalls, k)+anySampleNote+outageNote+markerNote).set(unit(unitShare))
+	p.Interval = new("1m") // a busy bot alerts within minutes, and the legend ranks only what the lines include
+	// The usual lines of single tools could not be told apart. A bot's line comes first, so that it takes up the palette's green.
+	if len(baseline.Per) == 0 {
+		*p.Description += usualNote
+		p.series(usualLine+", "+legendOf(subject...), b.usualOver(baseline, smoothing, subject...), color(positive), dashes(), notInLegend())
+	}
+	return p.series(legendOf(by...), rate).
+		latest(latestPoint+", "+legendOf(by...), failed(smoothing).Per(calls), notInLegend()).
+		series(legendOf(by...)+outageSuffix, outage, color(negative), notInLegend(),
+			custom("drawStyle", common.GraphDrawStylePoints), custom("pointSize", 4)).
+		withRankedLegend("Max", "max").
+		withApplicableThresholds(k, baseline)
 }
 
 // errorsChart charts the failed LLM calls by error type.

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/prometheus/prometheus/model/labels"
 	"github.com/prometheus/prometheus/promql"
 	"github.com/stretchr/testify/require"
@@ -107,6 +108,25 @@ func TestDayOfErrorsShowsABriefOutage(t *testing.T) {
 			require.Empty(t, before[outage], "%s before minute %d", c.title, start)
 		}
 	}
+}
+
+func TestToolChartHasOneLineAndOneLegendEntryForEachTool(t *testing.T) {
+	chart := findPanel(t, allDashboards(t), "bot-llm", "Tool error rate (all models)")
+	var lines, legend []string
+	characters := 0
+	for _, q := range chart.Queries() {
+		settings := overridesOf(chart, *q.RefId)
+		if settings["custom.drawStyle"] != common.GraphDrawStylePoints {
+			lines = append(lines, *q.LegendFormat)
+		}
+		if settings["custom.hideFrom"] == nil {
+			legend = append(legend, *q.LegendFormat)
+		}
+		characters += len(q.Expr)
+	}
+	require.Equal(t, []string{"{{bot}} {{tool}}", thresholdLine}, lines)
+	require.Equal(t, []string{"{{bot}} {{tool}}"}, legend)
+	require.LessOrEqual(t, characters, 1720, "users must be able to adapt the queries")
 }
 
 func TestToolErrorsAreNamedOnTheFirstScreen(t *testing.T) {

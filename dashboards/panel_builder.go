@@ -288,6 +288,9 @@ func (p *panel) finish() {
 	switch {
 	case p.Type == "timeseries":
 		p.finishAxis()
+		if slices.Contains(options[timeseries.Options](p).Legend.Calcs, "last") {
+			p.set(mapped(ifNull("–", neutral))) // a line that ends early would show the panel's text for missing data
+		}
 	case p.Type == "stat":
 		p.set(mapped(append(slices.Clone(d.Mappings), ifNull(*d.NoValue, p.noValueColor))...))
 		if len(p.Targets) > 1 {

@@ -49,7 +49,7 @@ func TestQueriesAreShort(t *testing.T) {
 			require.LessOrEqual(t, len(q.Expr), 450, where)
 			return
 		}
-		if strings.HasSuffix(*q.LegendFormat, peakLine) { // these queries compare two ratios
+		if strings.HasSuffix(*q.LegendFormat, peakLine) || *q.LegendFormat == badDayLine { // these queries have four or five counters
 			require.LessOrEqual(t, len(q.Expr), 2*400, where)
 			return
 		}
@@ -57,7 +57,7 @@ func TestQueriesAreShort(t *testing.T) {
 			require.LessOrEqual(t, len(q.Expr), 1000, where)
 			return
 		}
-		if *q.LegendFormat == badDayLine || *q.LegendFormat == topLegend || strings.Contains(q.Expr, ":$__interval]") && *q.Instant { // these have three or more counters
+		if *q.LegendFormat == topLegend || strings.Contains(q.Expr, ":$__interval]") && *q.Instant { // these have three or more counters
 			require.LessOrEqual(t, len(q.Expr), 700, where)
 			return
 		}

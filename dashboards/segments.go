@@ -24,14 +24,14 @@ func segmentsBoard(b *board) {
 	chats := outcomeCounts{collectors.ChatsWithSegment.Numerator}
 
 	b.statusLine()
-	b.line(6, b.segmentTrend(chats), b.outcomesChart(chats, "segments").noValue("No segments"))
+	b.line(chartHeight, b.segmentTrend(chats), b.outcomesChart(chats, "segments").noValue("No segments"))
 	b.line(11, b.segmentTable(chats))
 }
 
 // segmentTrend charts the two rates that the alert on segments watches. Escalations cover whole days, like the containment rate.
 func (b *board) segmentTrend(chats outcomeCounts) *panel {
 	p := b.trend("Escalation and abandonment rates", "Percentage of the engaged chats of the selected segments that were escalated or "+
-		"abandoned.\n\n**Abandoned**"+trailingNote+"\n\n**Escalated**"+windowNotes[wholeDays]+usualNote)
+		"abandoned.\n\n**Abandoned**"+trailingNote+"\n\n**Escalated**"+windowNotes[wholeDays]+usualNote+markerNote)
 	rate := func(outcome string) collectors.KPI {
 		return collectors.Ratio("", "", chats.with(outcome), chats.engaged())
 	}
@@ -41,11 +41,11 @@ func (b *board) segmentTrend(chats outcomeCounts) *panel {
 		}
 		usual := learned(collectors.BaselineExpected).Per(learned(collectors.BaselineObservations))
 		p.series(name, b.trailingWithIncidents(collectors.SegmentBaseline, rate(outcome), w), color(c)).
-			latest(lastOf(w)+", "+outcome, b.scope.KPI(rate(outcome), w, ""), color(c), notInLegend()).
+			latest("last "+string(w)+", "+outcome, b.scope.KPI(rate(outcome), w, ""), color(c), notInLegend()).
 			series(usualLine+", "+outcome, usual, color(positive), dashes())
 	}
 	add("abandoned", "abandoned", smoothing, negative)
-	add("escalated", "escalated ("+string(wholeDays)+")", wholeDays, second)
+	add("escalated", nameWithWindow("escalated", wholeDays), wholeDays, second)
 	return p.withShortWindow("escalated", b.trailingWithIncidents(collectors.SegmentBaseline, rate("escalated"), smoothing), second).
 		set(unit(unitShare)).watchedBy("BotSegmentUnhealthy").noValue("No segments, or no such chats")
 }

@@ -1,7 +1,6 @@
 package dashboards
 
 import (
-	"slices"
 	"time"
 
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
@@ -18,19 +17,19 @@ const recentWindow promql.Window = "1h" // lookback of the panels that show the 
 // omit it, so that their charts fit on the first screen.
 const rangeRow = "In the selected time range"
 
-// statusLine adds a line with the firing alerts, any extra tiles and the age of the data. Only the
+// statusLine adds a line with the firing alerts and the age of the data. Only the
 // dashboards that alerts link to have this line.
-func (b *board) statusLine(extra ...*panel) {
+func (b *board) statusLine() {
 	age := b.dataAge().withWidth(4)
-	if b.UID != healthUID {
-		age.link("Exporter health", healthUID)
+	const threeAlerts, twoAlerts = 5, 4 // heights
+	switch b.UID {
+	case healthUID:
+		b.line(threeAlerts, b.alertList(), age)
+	case overviewUID:
+		b.line(threeAlerts, b.alertCount().withWidth(4), b.alertList(), age.link("Exporter health", healthUID))
+	default:
+		b.line(twoAlerts, b.alertList(), age.link("Exporter health", healthUID))
 	}
-	panels := slices.Concat([]*panel{b.alertList()}, extra, []*panel{age})
-	if b.UID == overviewUID {
-		panels = slices.Insert(panels, 0, b.alertCount().withWidth(4))
-	}
-	const height = 5 // fits three alerts
-	b.line(height, panels...)
 }
 
 // dataAge shows how long ago a ready exporter was last scraped. During the first day after

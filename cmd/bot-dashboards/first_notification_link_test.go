@@ -77,16 +77,16 @@ func inBrokenSegment(fallback float64) func(*chats) {
 
 // linkedIncidents has an incident for each alert that compares with usual values, by its name and module.
 func linkedIncidents() map[string]linkedIncident {
-	const dot, badDay = "last $smoothing", "ordinary bad day"
+	const dot, rateDot, badDay = "last $smoothing", "rate ($smoothing)", "ordinary bad day"
 	return map[string]linkedIncident{
-		"BotHandoverRateHigh handover":      {func(c *chats) { c.handover = 1 }, "rate", dot, badDay, false},
-		"BotHandoverFell handover":          {func(c *chats) { c.handover = 0 }, "rate", dot, "usual", true},
-		"BotFallbackRateHigh chats":         {withDetails(1, 0.1, 0.01), "rate", dot, badDay, false},
-		"BotChatsAbandoned chats":           {withDetails(1, 0.1, 0.01), "rate", dot, badDay, false},
-		"BotNegativeFeedbackHigh feedback":  {withDetails(0.05, 1, 0.01), "rate", dot, badDay, true},
-		"BotToolErrorsHigh tools":           {withDetails(0.05, 0.1, 1), "shop search", "shop search (last $smoothing)", badDay, false},
-		"BotModelErrorsHigh llm":            {func(c *chats) { c.llmError = 1 }, "shop openai gpt-5", "shop openai gpt-5 (last $smoothing)", badDay, false},
-		"BotCSATDropped satisfaction":       {func(c *chats) { c.csat = 1 }, "CSAT score", dot, badDay, true},
+		"BotHandoverRateHigh handover":      {func(c *chats) { c.handover = 1 }, "rate", rateDot, badDay, false},
+		"BotHandoverFell handover":          {func(c *chats) { c.handover = 0 }, "rate", rateDot, "usual", true},
+		"BotFallbackRateHigh chats":         {withDetails(1, 0.1, 0.01), "rate", rateDot, badDay, false},
+		"BotChatsAbandoned chats":           {withDetails(1, 0.1, 0.01), "rate", rateDot, badDay, false},
+		"BotNegativeFeedbackHigh feedback":  {withDetails(0.05, 1, 0.01), "rate", rateDot, badDay, true},
+		"BotToolErrorsHigh tools":           {withDetails(0.05, 0.1, 1), "shop search", dot + ", shop search", "", false},
+		"BotModelErrorsHigh llm":            {func(c *chats) { c.llmError = 1 }, "shop openai gpt-5", dot + ", shop openai gpt-5", "usual, shop", false},
+		"BotCSATDropped satisfaction":       {func(c *chats) { c.csat = 1 }, "CSAT score", "CSAT score ($smoothing)", badDay, true},
 		"BotEvaluationScoreDropped quality": {func(c *chats) { c.score = 0.2 }, "tone", dot + ", tone", "", true},
 		"BotSegmentUnhealthy segments":      {inBrokenSegment(1), "abandoned", dot + ", abandoned", "usual, abandoned", false},
 		"BotTrafficStopped traffic":         {func(c *chats) { c.perHour /= 20 }, "web", "latest, web", "", true},
@@ -134,7 +134,12 @@ func TestLinkOfTheFirstNotificationShowsTheIncident(t *testing.T) {
 				require.GreaterOrEqual(t, i, 0, "the incident must cause the alert")
 
 				page := openLink(t, board, history, alerts[i])
-				incident.assertShown(t, page.lines(t, &charts[0]))
+				lines := page.lines(t, &charts[0])
+				incident.assertShown(t, lines)
+				if strings.HasSuffix(name, "ErrorsHigh") {
+					line := lines[incident.line]
+					assert.Greater(t, line[len(line)-1].F, 0.1, "the legend ranks the lines, so the line must have risen far above the usual 1%")
+				}
 				page.assertStartIsMarked(t)
 			})
 		}

@@ -191,6 +191,7 @@ type panelInputs struct {
 var (
 	groupingPattern = regexp.MustCompile(`by \(([^)]*)\)`)
 	matcherPattern  = regexp.MustCompile(`\b([a-z_]+)=~?"([^"]+)"`)
+	nonEmptyPattern = regexp.MustCompile(`\b([a-z_]+)!=""`)
 )
 
 var requiredSignals = collectors.RequiredSignals(collectors.Catalog())
@@ -214,6 +215,9 @@ func (p *panelInputs) addQuery(query string) {
 	}
 	for _, m := range groupingPattern.FindAllStringSubmatch(query, -1) {
 		p.groups = append(p.groups, strings.Split(m[1], ", ")...)
+	}
+	for _, m := range nonEmptyPattern.FindAllStringSubmatch(query, -1) {
+		p.selects = append(p.selects, []string{m[1], ""}) // visibleValues records any value of a free-form label as empty
 	}
 	for _, m := range matcherPattern.FindAllStringSubmatch(query, -1) {
 		p.selects = append(p.selects, append([]string{m[1]}, strings.Split(m[2], "|")...))

@@ -100,7 +100,7 @@ func provenWithin(window time.Duration) []scenario {
 		rise("BotChatsAbandoned", `kpi="abandonment"`, abandonments, above("rate", usualLine)),
 		rise("BotNegativeFeedbackHigh", `kpi="negative_feedback"`, feedback, below("rate", usualLine)),
 		failure("BotModelErrorsHigh", `kpi="llm_errors"`, llmErrors, above(latestDot+", BOT openai gpt-5", "usual, BOT")),
-		failure("BotToolErrorsHigh", `kpi="tool_errors",tool="search"`, toolErrors, above(latestDot+", BOT search", "usual, BOT search")),
+		failure("BotToolErrorsHigh", `kpi="tool_errors",tool="search"`, toolErrors, above(latestDot+", BOT search", zeroLine)),
 		incident("BotCSATDropped", csatRatings(many, 4.2, 2.8).with(usualValue(csat, many, 4.2)), below("CSAT score", usualLine)).
 			learned(csat, 4.2, 2.8),
 		segment.learned(acme, 0.07, 0.3),

@@ -66,6 +66,25 @@ func TestOverviewLinksToTheStartOfALongIncident(t *testing.T) {
 	assert.Equal(t, "now-2d", link.Query().Get("from"))
 }
 
+// The incident is ten hours old.
+func TestOverviewLinksToAWindowThatFitsIntoTheRecovery(t *testing.T) {
+	const series = `alertname="BotHandoverRateHigh",module="handover",severity="warning",baseline="learned",bot="shop"`
+	boards, err := dashboards.All(dashboards.Defaults())
+	require.NoError(t, err)
+	for recovery, window := range map[string]string{"0": "8h", "29100": "1h"} {
+		b := browser{boards: boards, now: time.Unix(36000, 0)}
+		b.history.Load(t, time.Hour, `ALERTS{alertstate="firing",`+series+`} 1x10`)
+		b.history.Load(t, time.Hour, `ALERTS_FOR_STATE{`+series+`} 600x10`)
+		b.history.Load(t, time.Hour, `bot_incident_start_timestamp_seconds{bot="shop",kpi="handover"} 1x10`)
+		b.history.Load(t, time.Hour, `bot_incident_recovery_start_timestamp_seconds{bot="shop",kpi="handover"} 0x9 `+recovery)
+
+		alert := promtest.Alert{Name: "BotHandoverRateHigh", Labels: labels.FromStrings("bot", "shop")}
+		link, err := url.Parse(b.alertLink(t, "Firing alerts", alert))
+		require.NoError(t, err)
+		assert.Equal(t, window, link.Query().Get("var-smoothing"), "recovery at %s", recovery)
+	}
+}
+
 func TestOverviewLinksToTheStartOfAThresholdAlert(t *testing.T) {
 	boards, err := dashboards.All(dashboards.Defaults())
 	require.NoError(t, err)
