@@ -66,7 +66,8 @@ func scenarios() map[string]scenario {
 	understaffed := scenarioBot{name: "returns", chatsPerHour: 120, channel: "web", understaffed: 4 * time.Hour}
 	tenants := scenarioBot{name: "portal", chatsPerHour: 260, channel: "web", edit: brokenCustomer("monarch", 9*time.Hour)}
 	toolDown := scenarioBot{name: "helpdesk", chatsPerHour: 90, channel: "web", edit: toolOutage("returns", 3*time.Hour)}
-	badRelease := scenarioBot{name: "shop", chatsPerHour: 80, channel: "web", released: 3 * time.Hour, handovers: 0.3, edit: inDollars}
+	badRelease := scenarioBot{name: "shop", chatsPerHour: 300, channel: "web", released: 3 * time.Hour, handovers: 0.3}
+	badRelease.edit = lowerRatings(badRelease.released)
 	return map[string]scenario{
 		// The images in deploy/grafana/screenshots show bad-release (overview.png) and small-outage (alert.png).
 		"bad-release":     {bots: []scenarioBot{badRelease}, past: twoWeeks, alert: "BotHandoverRateHigh"},
@@ -127,12 +128,18 @@ func providerOutage(since, until time.Duration) func(time.Duration, event.Event)
 	}
 }
 
-// inDollars reports all costs in one currency.
-func inDollars(_ time.Duration, e event.Event) []event.Event {
-	if e.HasCost {
-		e.Currency = "USD"
+// lowerRatings returns an edit that takes a point from half of the CSAT ratings. It also reports all costs in one currency.
+func lowerRatings(since time.Duration) func(time.Duration, event.Event) []event.Event {
+	return func(ago time.Duration, e event.Event) []event.Event {
+		affected := ago <= since && xxhash.Sum64String(e.ID)%2 == 0
+		if affected && e.Kind == event.CSATSubmitted && e.Score > 1 {
+			e.Score--
+		}
+		if e.HasCost {
+			e.Currency = "USD"
+		}
+		return []event.Event{e}
 	}
-	return []event.Event{e}
 }
 
 // toolOutage returns an edit that makes all calls to a tool fail.
