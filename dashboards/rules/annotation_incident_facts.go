@@ -32,7 +32,7 @@ func (i incidentAlert) facts(b *builder) string {
 
 	const since = ` since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC`
 	start := declareSubject(b.perBot(i.baseline.Per...), i.matchers()...) + i.prefix
-	ifOpen := "{{ range " + subjectQuery(incidentStart(scope)) + " | query }}"
+	ifOpen := "{{ range " + subjectQuery(earliest(scope, collectors.IncidentStart)) + " | query }}"
 	text := declare("$total", observations, countFormat)
 	switch {
 	case i.baseline.Presence:
@@ -51,27 +51,29 @@ func (i incidentAlert) facts(b *builder) string {
 	return start + ifOpen + text + "{{ else }}" + i.problem + "{{ end }}." + i.likelyCause(b)
 }
 
-// startQuery returns a template command for the text of a query that finds the start of the alert's incident.
-func (i incidentAlert) startQuery(b *builder) string {
+// timeQuery returns a template command for the text of a query that reads a timestamp of the alert's incident.
+func (i incidentAlert) timeQuery(b *builder, timestamp *metric.Def) string {
 	matchers, arguments := subjectMatchers(b.perBot(i.baseline.Per...), i.matchers()...)
 	scope := printfScope(b.scope)
 	// The empty alternative matches if the cluster is an external label. Unlike [declareCluster], it needs no query.
 	scope.BotChannel = []string{strings.Replace(matchers, "cluster=%q", `cluster=~"\\Q%s\\E|"`, 1)}
-	return "printf `" + mustPromQL(incidentStart(scope)) + "` " + arguments
+	return "printf `" + mustPromQL(earliest(scope, timestamp)) + "` " + arguments
 }
 
 // linkStart returns a template for the start of the dashboard link's time range, which is shortly before the incident began.
-// Its trailing window is the window that [IncidentViews] has for the incident's age.
+// Its trailing window is the window that [IncidentViews] has for the age of the recovery, or else of the incident.
 func (i incidentAlert) linkStart(b *builder, otherwise Duration) string {
 	// Templates cannot calculate, so the result holds one number in a label and the other in its value.
-	doublings := fmt.Sprintf("floor(log2(clamp_min((time() - %%[1]s) / %v, 1)))", minChartWindow.seconds())
+	doublings := fmt.Sprintf("floor(log2(clamp_min((time() - (%%[2]s or %%[1]s)) / %v, 1)))", minChartWindow.seconds())
 	both := fmt.Sprintf(`count_values("from", %%[1]s - %v) * scalar(clamp_max(%v * 2 ^ %s, %v))`,
 		IncidentRange.seconds(), minChartWindow.seconds(), doublings, day.seconds())
 	const window = `{{ humanizeDuration .Value | reReplaceAll " .*" "" }}` // turns "4h 0m 0s" into "4h"
-	return "{{ range " + i.startQuery(b) + " | printf `" + both + "` | query }}{{ .Labels.from }}000" +
+	start := i.timeQuery(b, collectors.IncidentStart)
+	recovery := i.timeQuery(b, collectors.IncidentRecovery)
+	return "{{ range printf `" + both + "` (" + start + ") (" + recovery + ") | query }}{{ .Labels.from }}000" +
 		windowParameter + window + "{{ else }}now-" + otherwise.String() + "{{ end }}"
 }
 
-func incidentStart(scope promql.Scope) promql.Expr {
-	return scope.Of(collectors.IncidentStart).Each().Where(">", 0).Min()
+func earliest(scope promql.Scope, timestamp *metric.Def) promql.Expr {
+	return scope.Of(timestamp).Each().Where(">", 0).Min()
 }

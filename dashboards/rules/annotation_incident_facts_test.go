@@ -53,6 +53,19 @@ func TestSummaryAndLinkStateTheFactsOfTheIncident(t *testing.T) {
 	}
 }
 
+// The link is opened ten hours after the incident's start.
+func TestLinkSelectsAWindowThatFitsIntoTheRecovery(t *testing.T) {
+	const subject = `kpi="handover",direction="up"`
+	link := rulesNamed(t, handoverAlert, "{}")[0].prometheusRule(Defaults()).Annotations["dashboard_url"]
+	link = strings.ReplaceAll(link, "time()", "50400")
+	firing := promql.Sample{Metric: labels.FromStrings("job", "j", "bot", "b", "channel", "c & d")}
+	for recovery, window := range map[string]string{"0": "8h", "43500": "1h"} {
+		series := incidentGauges(subject, 14400, 120, 41, 15) + "bot_incident_recovery_start_timestamp_seconds{" + subject + "} " + recovery
+		h := firingCase{interval: "1m", series: series}.history(t)
+		assert.Contains(t, h.expandAnnotation(t, link, firing), "&from=3600000&var-smoothing="+window+"&to=now")
+	}
+}
+
 func TestResolvedAlertKeepsItsFiguresAtAnyOffset(t *testing.T) {
 	rules := rulesNamed(t, "BotCSATDropped", "{}")
 	for scrapes := 20; scrapes < 24; scrapes++ {

@@ -45,7 +45,7 @@ func timeFlag(name string) string {
 
 // whyStart returns the start of a template block that finds the start of the alert's incident.
 func (i incidentAlert) whyStart(b *builder) string {
-	return "{{ range " + i.startQuery(b) + " | query }}"
+	return "{{ range " + i.timeQuery(b, collectors.IncidentStart) + " | query }}"
 }
 
 // firstWindowStart is like whyStart for a rule without an incident. It finds the start of the window in which the alert became
