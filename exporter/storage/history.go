@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
@@ -107,6 +109,8 @@ type History struct {
 	Checkpoint *engine.Checkpoint // without its sections
 	// MissedUntil is the stream time up to which the history has yet to be filled from the stream, or 0.
 	MissedUntil int64
+	// Counters decodes the counters of the checkpoint.
+	Counters func() ([]metric.Family, error)
 }
 
 // ErrNoHistory means that an exporter does not record the history.
@@ -115,18 +119,20 @@ var ErrNoHistory = errors.New("the checkpoint has no report history")
 // LoadHistory returns the history in dir up to its newest intact checkpoint. It does not lock the directory.
 func LoadHistory(dir string) (*History, error) {
 	// The checkpoint is read first, because a day leaves the checkpoints only after it has been stored.
-	cp, sections, err := readNewestSections(dir, func(name string) bool { return name == history.SectionName })
+	cp, sections, err := readNewestSections(dir, func(name string) bool { return name == history.SectionName || collectors.HasCounters(name) })
 	if err != nil {
 		return nil, err
 	}
-	if len(sections) == 0 {
+	i := slices.IndexFunc(sections, func(s collectors.RawSection) bool { return s.Name == history.SectionName })
+	if i < 0 {
 		return nil, ErrNoHistory
 	}
-	unstored, missedUntil, err := history.FilesIn(sections[0])
+	unstored, missedUntil, err := history.FilesIn(sections[i])
 	if err != nil {
 		return nil, err
 	}
 	h := &History{Checkpoint: cp, MissedUntil: missedUntil}
+	h.Counters = func() ([]metric.Family, error) { return restoreCounters(cp, sections) }
 	stored, err := ListHistory(dir)
 	h.Files = history.JoinUntil(stored, unstored, time.Now())
 	return h, err

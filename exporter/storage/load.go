@@ -92,9 +92,13 @@ func LoadCounters(dir string) (*engine.Checkpoint, []metric.Family, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	cfg := config.Defaults().WithFingerprint(cp.Fingerprint)
-	families, err := collectors.RestoreCounters(cfg.KPIs, sections)
+	families, err := restoreCounters(cp, sections)
 	return cp, families, err
+}
+
+func restoreCounters(cp *engine.Checkpoint, sections []collectors.RawSection) ([]metric.Family, error) {
+	cfg := config.Defaults().WithFingerprint(cp.Fingerprint)
+	return collectors.RestoreCounters(cfg.KPIs, sections)
 }
 
 // readNewestSections calls readSections for the newest intact checkpoint in dir.

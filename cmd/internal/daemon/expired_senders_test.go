@@ -2,6 +2,8 @@ package daemon
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -72,4 +74,27 @@ func TestStoppedHelpDeskIsKnownAfterItsAcceptancesExpire(t *testing.T) {
 	assert.NotContains(t, run(chats.Command, "chats", storage), report.ExpiredSignalAdvice)
 	assert.NotContains(t, run(chats.Command, "chats --bot=calm"), report.ExpiredSignalAdvice)
 	assert.Contains(t, run(reportcmd.Command, "report"), report.ExpiredSignalAdvice)
+}
+
+// The bot's only handover is on a day whose history file is gone, so only the counters know of it.
+func TestReportsAskTheCountersForEarlierHandovers(t *testing.T) {
+	var events strings.Builder
+	events.WriteString(commandtest.EventLine(noonDaysAgo(40), "/a shop web c", "handover.requested", ""))
+	events.WriteString(commandtest.EventLine(noonDaysAgo(40), "/a shop web c", "chat.ended", ""))
+	for _, days := range []int{39, 30, 2, 1} {
+		events.WriteString(commandtest.TurnLines(noonDaysAgo(days), "/a shop web c", "", ""))
+	}
+	dir := t.TempDir()
+	flags := "--nats.url=" + commandtest.ServeEvents(t, events.String()).URL() + " --storage.path=" + dir
+	_, stop := parseDaemon(t, strings.Fields(flags)...).start(t)
+	stop()
+	days, err := filepath.Glob(filepath.Join(cli.CheckpointDir(dir), "history", "*"))
+	require.NoError(t, err)
+	require.NoError(t, os.Remove(days[0]))
+	address, _ := parseDaemon(t, strings.Fields(flags)...).start(t)
+
+	const knownRate = `,Handover rate of chats,ratio,0`
+	day := noonDaysAgo(2).Format(time.DateOnly)
+	assert.Contains(t, get(t, address+"/report?format=csv&from="+day+"&to="+day), knownRate)
+	assert.Contains(t, commandtest.RunLine(t, reportcmd.Command, "report --format=csv --from="+day+" --to="+day+" "+flags), knownRate)
 }

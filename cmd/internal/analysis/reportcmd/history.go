@@ -53,7 +53,7 @@ func historySource(ctx context.Context, in *input.Events, storagePath string, o 
 
 	source := &report.HistorySource{Files: stored.Files, Settings: in.Config.KPIs.Session, MissedUntil: stored.MissedUntil}
 	source.Counted = func() report.Counted {
-		_, counters, err := storage.LoadCounters(dir)
+		counters, err := stored.Counters()
 		if err != nil {
 			in.Log.Info("failed to read the exporter's counters", "err", err)
 			return report.Counted{}
