@@ -213,8 +213,8 @@ func TestDerivedFiguresAreCorrectInCharts(t *testing.T) {
 	// The axis runs from 0 to 6 over 100 pixels, so the days with 4 and 5 chats reach 4/6 and 5/6 of that height.
 	chats := findRow(t, r.Rows, "Chats")
 	c := r.chart(&chats)
-	assert.Equal(t, []htmlpage.Mark{{114, "0"}, {80.7, "2"}, {47.3, "4"}, {14, "6"}}, c.Values)
-	assert.Equal(t, []htmlpage.Mark{{33.5, "9 Nov"}, {76.5, "10 Nov"}}, c.Dates)
+	assert.Equal(t, []htmlpage.Mark{{At: 114, Text: "0"}, {At: 80.7, Text: "2"}, {At: 47.3, Text: "4"}, {At: 14, Text: "6"}}, c.Values)
+	assert.Equal(t, []htmlpage.Mark{{At: 33.5, Text: "9 Nov"}, {At: 76.5, Text: "10 Nov"}}, c.Dates)
 	assert.Equal(t, []float64{66.7, 83.3}, []float64{c.Steps[0].Height, c.Steps[1].Height})
 }
 

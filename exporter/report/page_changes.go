@@ -42,7 +42,7 @@ func (b *pageBuilder) changeList(title, verdict string, group changeGroup) htmlp
 	for _, e := range b.timeline.episodes(group.changes) {
 		v := b.incidentView(e, verdict)
 		list.Incidents = append(list.Incidents, v)
-		list.HasCommands = list.HasCommands || slices.ContainsFunc(v.Entries, func(entry htmlpage.ChangeEntry) bool { return entry.Command != "" })
+		list.HasCommands = list.HasCommands || slices.ContainsFunc(v.Entries, func(c htmlpage.ChangeEntry) bool { return c.Command != "" })
 	}
 	return list
 }

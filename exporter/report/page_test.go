@@ -148,7 +148,7 @@ func TestChartShowsGapsIncompleteStepsAndReleases(t *testing.T) {
 	}
 	assert.Equal(t, []string{"Sun 13 Dec 2026: 60.0%", "Mon 14 Dec 2026: no data", "Tue 15 Dec 2026: 70.0%",
 		"Wed 16 Dec 2026: 80.0% (incomplete)"}, tooltips)
-	assert.Equal(t, []htmlpage.Segment{{c.Steps[2], c.Steps[3]}}, c.Segments, "no line crosses the gap")
+	assert.Equal(t, []htmlpage.Segment{{From: c.Steps[2], To: c.Steps[3]}}, c.Segments, "no line crosses the gap")
 	assert.Equal(t, "80.0%", c.Previous.Text)
 	require.Len(t, c.Releases, 1)
 	const plotLeft, plotRight = 12.0, 98.0

@@ -57,6 +57,7 @@ func (p *Source) queryRange(ctx context.Context, text string, times v1.Range) (m
 // therefore be incomplete.
 func checkResponse(warnings v1.Warnings, err error) error {
 	if err == nil && len(warnings) > 0 {
+		//nolint:staticcheck // Prometheus is a name.
 		return fmt.Errorf("Prometheus returned warnings, so its results may be incomplete: %s", strings.Join(warnings, "; "))
 	}
 	if err == nil {
@@ -68,9 +69,11 @@ func checkResponse(warnings v1.Warnings, err error) error {
 		return fmt.Errorf("failed to query Prometheus: %w; check that --prometheus.url is the base URL, such as "+
 			"http://prometheus:9090, and set any required credentials or certificates in --prometheus.config.file", err)
 	case e.Type == v1.ErrBadData:
+		//nolint:staticcheck // Prometheus is a name.
 		return fmt.Errorf("Prometheus rejected the query: %w; check that --prometheus.selector is empty or contains label "+
 			"matchers, such as job=\"bot-exporter\"", err)
 	default:
+		//nolint:staticcheck // Prometheus is a name.
 		return fmt.Errorf("Prometheus failed to run the query: %w; try a shorter period", err)
 	}
 }

@@ -107,7 +107,8 @@ func (p *Source) Read(ctx context.Context, q *report.Query) (*report.Result, err
 	if q.Filter != (report.Pair{}) {
 		// Keep the alerts without a bot, because a failure of the exporter affects every bot.
 		result.Alerts = slices.DeleteFunc(result.Alerts, func(alert report.Alert) bool {
-			return alert.Bot != "" && !slices.ContainsFunc(result.Pairs, func(p report.Pair) bool { return p.Bot == alert.Bot && q.Filter.Matches(p) })
+			isSelected := func(p report.Pair) bool { return p.Bot == alert.Bot && q.Filter.Matches(p) }
+			return alert.Bot != "" && !slices.ContainsFunc(result.Pairs, isSelected)
 		})
 	}
 	for kpi := range result.Values {
