@@ -24,9 +24,9 @@ func (b *pageBuilder) chatsExport(kpis [][]Row) *htmlpage.ChatsExport {
 	}
 	if !b.DownloadsSince.IsZero() {
 		since := b.DownloadsSince.In(b.Period.From.Location())
-		return &htmlpage.ChatsExport{Since: since.Format(momentLayout), HasLinks: b.hasDownloads()}
+		return &htmlpage.ChatsExport{Since: since.Format(momentLayout), HasLinks: b.hasDownloads(), IsPartial: since.After(b.Period.From)}
 	}
-	export := &htmlpage.ChatsExport{Types: strings.Join(FeedbackTypes, ", ")}
+	export := &htmlpage.ChatsExport{Types: strings.Join(FeedbackTypes, ", "), IsServed: b.controls != nil}
 	if b.Chats != nil {
 		export.Command = b.Chats(b.filter, b.Period.TimeRange)
 	}

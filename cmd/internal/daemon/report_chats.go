@@ -56,6 +56,9 @@ type chatDownloads struct {
 var errStreamTooLarge = &reportpage.Error{Status: http.StatusUnprocessableEntity, Title: "The stream is too large",
 	Text: "The exporter cannot replay so many events while it is counting. Run bot-exporter chats --feedback=TYPE instead."}
 
+var errStreamUnavailable = &reportpage.Error{Status: http.StatusServiceUnavailable, Title: "The stream is unavailable",
+	Text: "Chat downloads read the events from NATS. Check the exporter's status page, and try again."}
+
 // Allow reads the web configuration for each request, as the server does, because its users can be removed at any time.
 func (c chatDownloads) Allow(r *http.Request) *reportpage.Error {
 	if config, err := readWebConfig(c.webConfigFile); err == nil && config.authenticates() {
@@ -72,7 +75,7 @@ func (c chatDownloads) Since(ctx context.Context) (time.Time, error) {
 	extent, err := c.extent(ctx)
 	switch {
 	case err != nil:
-		return time.Time{}, err
+		return time.Time{}, errors.Join(errStreamUnavailable, err)
 	case extent.Messages == 0:
 		return time.Time{}, fmt.Errorf("%w: the stream is empty", report.ErrNoData)
 	case extent.Messages > c.maxMessages:

@@ -104,6 +104,7 @@ func TestRequestWithoutTheFlagGetsNoChats(t *testing.T) {
 	server, _ := ratedChats(t)
 	address, _ := parseDaemon(t, "--nats.url="+server, "--storage.path="+t.TempDir(), onLoopback).start(t)
 	assert.Empty(t, downloadedChats(t, address, "from=7d"))
+	assert.Contains(t, get(t, address+"/report?from=7d"), "the exporter needs "+enableDownloads)
 	for format, want := range map[string]int{"chats": 403, "CHATS": 403, "csv": 200, "html": 200} {
 		status, text := request(t, http.MethodGet, address+"/report?from=7d&feedback=only_negative&format="+format, "")
 		assert.Equal(t, want, status, format)
@@ -111,12 +112,16 @@ func TestRequestWithoutTheFlagGetsNoChats(t *testing.T) {
 	}
 }
 
-func TestDownloadsRefuseALargeStream(t *testing.T) {
+func TestDownloadsRefuseALargeOrMissingStream(t *testing.T) {
 	s := startStream(t, 2, 1)
 	reader := parseDaemon(t, s.flags()...).newStreamReader(nil)
 	reader.maxMessages = 1
 	_, err := chatDownloads{streamReader: reader}.Since(t.Context())
 	require.ErrorIs(t, err, errStreamTooLarge)
+
+	require.NoError(t, s.js.DeleteStream("EVENTS"))
+	_, err = chatDownloads{streamReader: reader}.Since(t.Context())
+	require.ErrorIs(t, err, errStreamUnavailable)
 }
 
 func TestChatDownloadsNeedLoopbackOrAuthentication(t *testing.T) {

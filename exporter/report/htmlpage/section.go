@@ -38,8 +38,10 @@ type ChatsExport struct {
 	Types   string // the values of --feedback
 	Command string // may be empty
 
-	Since    string // how far back downloads reach; if it is empty, readers need the command
-	HasLinks bool   // the stream has events of the period
+	Since     string // how far back downloads reach; if it is empty, readers need the command
+	HasLinks  bool   // the stream has events of the period
+	IsPartial bool   // the period starts before the stream
+	IsServed  bool   // the page is not a file
 }
 
 // Heatmap is the input of the template "heatmap".
