@@ -73,7 +73,7 @@ func (b *board) addAnnotations() {
 // markedIncidents selects a gauge for the incidents of a dashboard's own baselines, or of all baselines if it has none.
 func (b *board) markedIncidents(d *metric.Def) promql.Selector {
 	var own []string
-	for _, m := range collectors.Catalog() {
+	for _, m := range sharedCatalog() {
 		for _, baseline := range m.Baselines {
 			if m.Dashboard == b.UID && baseline.TwinOf == "" {
 				own = append(own, baseline.Name)

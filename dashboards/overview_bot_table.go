@@ -3,6 +3,7 @@ package dashboards
 import (
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -95,10 +96,13 @@ func dashboardLink(uid string) field {
 	return linked(linkToRecent("Open the dashboard for this bot and channel", "/d/"+uid, rowVariables...))
 }
 
+// sharedCatalog builds the catalog only once, because every dashboard reads it. Callers must not modify it.
+var sharedCatalog = sync.OnceValue(collectors.Catalog)
+
 // findKPI returns the KPI with the given name and the UID of its dashboard. The UID is empty if
 // there is no such KPI.
 func findKPI(name string) (collectors.KPI, string) {
-	for _, m := range collectors.Catalog() {
+	for _, m := range sharedCatalog() {
 		if i := slices.IndexFunc(m.KPIs, func(k collectors.KPI) bool { return k.Name == name }); i >= 0 {
 			return m.KPIs[i], m.Dashboard
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
@@ -187,7 +188,7 @@ func Lookup(name string) (*Question, error) {
 func (q *Question) IdleTimeout() time.Duration { return q.idleTimeout }
 
 // formerNames maps the display name of each renamed KPI to its former name.
-func formerNames() map[string]string {
+var formerNames = sync.OnceValue(func() map[string]string {
 	names := map[string]string{}
 	for _, m := range collectors.Catalog() {
 		for _, list := range [][]collectors.KPI{m.KPIs, m.Headlines} {
@@ -199,4 +200,4 @@ func formerNames() map[string]string {
 		}
 	}
 	return names
-}
+})
