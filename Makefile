@@ -92,7 +92,10 @@ SHORT     ?= 1
 SHORT_FLAG = $(if $(SHORT),-short)
 
 # Some tests mostly wait for a server, so running four packages at once is faster even on two cores.
+# GOGC=400 saves CPU time, because the tests produce much garbage on small heaps. With -short, rapid runs a fifth of RAPID_CHECKS.
 .PHONY: test
+test: export GOGC         ?= 400
+test: export RAPID_CHECKS ?= 25
 test: ## Run the fast tests of every package (needs only Go)
 	@env $(addprefix -u ,$(TOOL_VARIABLES)) $(GO) test -short -p 4 -timeout 30m ./...
 
@@ -146,6 +149,7 @@ missing: $(TOOLS)/promtool ## List the places that a new field, metric or alert 
 
 # MUTATED restricts the run to some paths. For MUTANT_FLAGS, see .tools/mutants/main.go.
 .PHONY: mutants
+mutants: export ALL_CASES := 1
 mutants: ## Mutate the Go lines added since the commit BASE, and list the mutations that no fast test detects
 	$(GO) run -C .tools/mutants . $(MUTANT_FLAGS) $(BASE) $(MUTATED)
 

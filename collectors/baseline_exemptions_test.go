@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // These tests check that each rule against false alarms has a bound.
@@ -137,7 +138,7 @@ func TestNewToolThatFailsAlmostAlwaysIsNotLearned(t *testing.T) {
 }
 
 func TestToolOrSegmentThatAlwaysFailsBecomesUsual(t *testing.T) {
-	for _, pause := range []time.Duration{time.Hour, 16 * time.Hour, day, 56 * time.Hour} {
+	for _, pause := range testutil.Sample(1, []time.Duration{time.Hour, 16 * time.Hour, day, 56 * time.Hour}) {
 		r := newBaselineRun(Defaults())
 		var lastAlert time.Duration
 		for age := time.Duration(0); age < 70*day; age += pause {
@@ -195,10 +196,10 @@ func TestNewSegmentIsComparedWithItsChannel(t *testing.T) {
 
 func TestEventsThatStopArrivingAreAnIncidentUntilRelearn(t *testing.T) {
 	rating := event.Event{Kind: event.CSATSubmitted, Score: 5, Scale: 5}
-	for kpi, c := range map[string]struct{ with, without []event.Event }{
+	for kpi, c := range testutil.SampleMap(1, map[string]struct{ with, without []event.Event }{
 		"ratings":   {[]event.Event{userMessage, rating}, []event.Event{userMessage}},
 		"llm_calls": {answeredChat, []event.Event{userMessage, botMessage}},
-	} {
+	}) {
 		t.Run(kpi, func(t *testing.T) {
 			r := newBaselineRun(Defaults())
 			r.mix(9*day, 100, c.without, nil)
@@ -257,7 +258,7 @@ func TestRelearnedBotReportsNoSilenceUntilItsNextMessage(t *testing.T) {
 
 func TestSeriesOfABotDoNotDependOnOtherBots(t *testing.T) {
 	chats := [][]event.Event{healthyChat, llmDownChat, toolFailure, fallbackChat, {userMessage, handover}, {userMessage, thumbDown}}
-	for seed := range uint64(scaled(10, 3)) {
+	for seed := range uint64(scaled(10, 1)) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		alone, together := newBaselineRun(Defaults()), newBaselineRun(Defaults())
 		var own, other int

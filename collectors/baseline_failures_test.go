@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // repeatable holds the events of the baselines in which one chat can fail many times.
@@ -80,7 +81,7 @@ func TestSlowRetriesAreAnIncidentOnlyIfNothingSucceeds(t *testing.T) {
 }
 
 func TestSharedChatIDsDoNotHideAnOutage(t *testing.T) {
-	for subject, c := range repeatable {
+	for subject, c := range testutil.SampleMap(1, repeatable) {
 		for name, v := range map[string]struct{ ids, usualErrors, errors, withinMinutes int }{ // errors in 100 calls
 			"five workers":           {5, 2, 100, 15},
 			"one ID":                 {1, 2, 100, 15},

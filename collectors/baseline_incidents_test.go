@@ -112,7 +112,7 @@ func TestIncidentOfAToolEndsOnlyIfChatsContinueWithoutIt(t *testing.T) {
 }
 
 func TestGaugesDoNotDependOnRestartsOrScrapes(t *testing.T) {
-	for seed := range uint64(scaled(8, 2)) {
+	for seed := range uint64(scaled(8, 1)) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		steady := newTrainedRun(Defaults())
 		disturbed := newTrainedRun(Defaults())

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 var (
@@ -57,7 +58,7 @@ func TestMissingSignalsHaveNoUsualValue(t *testing.T) {
 }
 
 func TestSignalThatAppearsLaterIsNoIncident(t *testing.T) {
-	for subject, chat := range chatsWithSignals {
+	for subject, chat := range testutil.SampleMap(1, chatsWithSignals) {
 		for name, upgradeAfter := range map[string]int{"without an upgrade": -1, "after an upgrade": 0, "before an upgrade": 1} {
 			t.Run(subject+" "+name, func(t *testing.T) {
 				r := newBaselineRun(Defaults())
@@ -82,7 +83,7 @@ func TestSignalThatAppearsLaterIsNoIncident(t *testing.T) {
 }
 
 func TestSignalOfATestChatOrAnotherChannelDoesNotProveAYoungRateOfZero(t *testing.T) {
-	for subject, chat := range chatsWithSignals {
+	for subject, chat := range testutil.SampleMap(1, chatsWithSignals) {
 		if strings.Contains(subject, "escalated") { // an operator's message is no signal of its channel
 			continue
 		}
@@ -114,7 +115,7 @@ func TestSignalThatAppearsLaterIsNoIncidentIfChatsCloseADayLate(t *testing.T) {
 }
 
 func TestTrueRateOfZeroAlertsWhenItBreaks(t *testing.T) {
-	for subject, chat := range chatsWithSignals {
+	for subject, chat := range testutil.SampleMap(1, chatsWithSignals) {
 		t.Run(subject, func(t *testing.T) {
 			r := newBaselineRun(Defaults())
 			for i, e := range chat {

@@ -16,6 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // baselineRun applies events to a Set at a stream time that the test controls.
@@ -221,6 +222,7 @@ func TestBoundOnProfilesFitsTheDefaultSeriesLimit(t *testing.T) {
 	cfg.MaxBots = 2000
 	count := func() (profiles, pairs int) {
 		r := newBaselineRun(cfg)
+		r.set.profiles.keepIdle = testutil.Sampling() // replacing thousands of idle profiles is slow
 		for bot := range cfg.MaxBots {
 			r.send("", event.Event{Kind: event.Custom, Bot: strconv.Itoa(bot)})
 			for _, l := range r.set.profiles.learners {

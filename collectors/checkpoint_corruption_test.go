@@ -120,7 +120,7 @@ func TestRestoreHandlesCorruptDetectors(t *testing.T) {
 	require.ErrorContains(t, New(Defaults()).Restore(saved), "section detectors")
 
 	random := rand.New(rand.NewPCG(7, 8))
-	for range scaled(2000, 100) {
+	for range scaled(2000, 25) {
 		var what string
 		detectors.Data, what = corrupt(random, intact)
 		r.set = New(Defaults())

@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // slotTest applies events at chosen times to a Set in which every label has room for two values. A
@@ -130,7 +131,7 @@ var usesOf = map[string]func(v string) []event.Event{
 
 func TestLongestUnusedValueGivesUpItsSlot(t *testing.T) {
 	const later = 10 * day // so that no 30 days fall into one calendar month
-	for name, use := range usesOf {
+	for name, use := range testutil.SampleMap(2, usesOf) {
 		module, _, _ := strings.Cut(name, "/")
 		if _, ok := moduleOf(module); !ok {
 			continue

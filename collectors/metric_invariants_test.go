@@ -34,10 +34,10 @@ func simulated(seed int64, n int) []byte {
 // at any point in the stream. They are checked for each bot and channel, because an excess in one
 // could hide in the sum.
 func TestMetricsAreConsistentWithEachOther(t *testing.T) {
-	for name, stream := range map[string]func(int64, int) []byte{
+	for name, stream := range testutil.SampleMap(2, map[string]func(int64, int) []byte{
 		"hostile": reference.Stream, "stories": reference.Stories, "wide": reference.HighCardinalityStream,
 		"ordered stories": reference.OrderedStories, "simulator": simulated,
-	} {
+	}) {
 		for seed := range scaled[int64](4, 1) {
 			t.Run(fmt.Sprintf("%s/%d", name, seed), func(t *testing.T) {
 				t.Parallel()

@@ -109,7 +109,7 @@ func TestMatchesReference(t *testing.T) {
 	if testing.Short() {
 		seeds = min(seeds, 2)
 	}
-	for _, mode := range referenceModes() {
+	for _, mode := range testutil.Sample(3, referenceModes()) {
 		for seed := range seeds {
 			t.Run(fmt.Sprintf("%s/%d", mode.name, seed), func(t *testing.T) {
 				t.Parallel()

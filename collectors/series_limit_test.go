@@ -115,7 +115,7 @@ func TestSeriesLimitIsUnaffectedByRestarts(t *testing.T) {
 	for i := range events {
 		whole.Apply(int64(i)*1e6+1e18, &events[i], nil)
 	}
-	for _, at := range []int{1, 40, 900, 3_001} {
+	for _, at := range testutil.Sample(2, []int{1, 40, 900, 3_001}) {
 		s := New(cfg)
 		for i := range events {
 			if i == at {

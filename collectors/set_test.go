@@ -3,6 +3,7 @@ package collectors
 import (
 	"fmt"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func TestEmptySetHasOnlyStreamCounters(t *testing.T) {
@@ -142,7 +144,7 @@ func TestRestoreRejectsInvalidSections(t *testing.T) {
 		return list
 	}
 	require.NoError(t, New(Defaults()).Restore(append([]RawSection{{Name: "removed module"}}, saved...)))
-	for _, s := range saved {
+	for _, s := range testutil.Sample(8, saved) {
 		err := New(Defaults()).Restore(without(s.Name))
 		if _, isModule := moduleOf(s.Name); isModule || IsOptionalSection(s.Name) || s.Name == session.ContactsSection ||
 			s.Name == session.SegmentsSection {
@@ -160,7 +162,7 @@ func TestRestoreRejectsInvalidSections(t *testing.T) {
 }
 
 func moduleOf(name string) (*Module, bool) {
-	for _, m := range Catalog() {
+	for _, m := range sharedCatalog() {
 		if m.Name == name {
 			return m, true
 		}
@@ -231,3 +233,5 @@ func TestCallbacksSeeEveryMessageEvenIfNoKPIIsCounted(t *testing.T) {
 	require.Equal(t, 3.0, sampleReader{s}.Sum(Events))
 	require.Zero(t, sampleReader{s}.Sum(Messages))
 }
+
+var sharedCatalog = sync.OnceValue(Catalog)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
@@ -63,7 +64,7 @@ func TestConstantDelayKeepsEventTimeMetrics(t *testing.T) {
 	for seed := range scaled[int64](8, 3) {
 		messages, _ := reference.QuietStories(seed, 500)
 		punctual := applyDelayed(messages, 0)
-		for _, late := range []time.Duration{time.Second, 65 * time.Minute, 24 * time.Hour} {
+		for _, late := range testutil.Sample(1, []time.Duration{time.Second, 65 * time.Minute, 24 * time.Hour}) {
 			t.Run(fmt.Sprintf("%d, %s", seed, late), func(t *testing.T) {
 				delayed := applyDelayed(messages, late)
 				want, have := series(punctual, punctual.Clock()), series(delayed, delayed.Clock())
@@ -138,7 +139,7 @@ func TestBurstChangesNothing(t *testing.T) {
 // and match the reference implementation. Gauges in seconds and the gauges for alerts cannot be
 // summed, so they are skipped.
 func TestPartitionsAddUp(t *testing.T) {
-	for seed := range scaled[int64](5, 2) {
+	for seed := range scaled[int64](5, 1) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			messages, users := reference.QuietStories(seed, 500)
 			parts := [2][]reference.Message{}

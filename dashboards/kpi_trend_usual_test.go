@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
@@ -98,7 +99,7 @@ func TestDefaultThresholdIsDrawnOnlyWhileItMatters(t *testing.T) {
 }
 
 func TestChosenThresholdKeepsItsLine(t *testing.T) {
-	for _, settings := range []string{"above: 0.2", "above: 0.15", "severity: critical", "sensitivity: off"} {
+	for _, settings := range testutil.Sample(2, []string{"above: 0.2", "above: 0.15", "severity: critical", "sensitivity: off"}) {
 		t.Run(settings, func(t *testing.T) {
 			cfg, _, err := Load(strings.NewReader("rules: {alerts: {BotFallbackRateHigh: {" + settings + "}}}"))
 			require.NoError(t, err)

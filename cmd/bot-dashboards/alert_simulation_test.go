@@ -23,6 +23,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
@@ -65,7 +66,11 @@ func writeBotHistory(t *testing.T, name string, length time.Duration, adjust fun
 	})
 	end := simulationStart.Add(length)
 	decoder := event.NewDecoder(event.Config{})
-	return recordBlocks(t, name, backfill.Range{Step: time.Minute, Until: end}, func(set *collectors.Set) {
+	step := time.Minute
+	if testutil.Sampling() {
+		step = 5 * time.Minute
+	}
+	return recordBlocks(t, name, backfill.Range{Step: step, Until: end}, func(set *collectors.Set) {
 		for at, e := sim.Next(); at.Before(end); at, e = sim.Next() {
 			var reject *event.Reject
 			if e.Kind == event.CSATSubmitted { // CSAT ratings are the only events that the simulator makes invalid
@@ -148,7 +153,7 @@ func notifications(t *testing.T, data string, selected []*rules.Alert, server pr
 	}
 	var alerts []promtest.Alert
 	for interval, list := range names {
-		loaded := promtest.LoadRules(t, requiredRules(t, rules.Defaults()), strings.Join(list, "|"))
+		loaded := promtest.LoadRules(t, requiredDefaultRules(t), strings.Join(list, "|"))
 		server.Interval = interval
 		alerts = append(alerts, loaded.Evaluate(t, readBlocks(t, data, loaded.Reads), server).Alerts()...)
 	}

@@ -13,7 +13,6 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/backfill"
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
@@ -189,7 +188,7 @@ func TestAlertsFromEvents(t *testing.T) { checkAlertCases(t, alertCases()) }
 
 func checkAlertCases(t *testing.T, cases map[string]alertCase) {
 	t.Helper()
-	files := requiredRules(t, rules.Defaults())
+	files := requiredDefaultRules(t)
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			if c.until > on(2, 0) {

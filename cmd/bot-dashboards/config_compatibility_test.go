@@ -124,7 +124,7 @@ func numberedLabels(n int) string {
 }
 
 func TestSettingsThatAReleaseAcceptedStillWork(t *testing.T) {
-	for i, c := range releasedSettings {
+	for i, c := range testutil.Sample(1, releasedSettings) {
 		t.Run(c.name, func(t *testing.T) {
 			if i%32 != 0 { // every test case generates all files, so -short runs only a sample
 				testutil.Slow(t)

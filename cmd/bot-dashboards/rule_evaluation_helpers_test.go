@@ -2,8 +2,10 @@ package main
 
 import (
 	"cmp"
+	"maps"
 	"path/filepath"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -19,6 +21,18 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
+
+var defaultRuleFiles = sync.OnceValues(func() (map[string][]byte, error) { return rules.Generate(rules.Defaults()) })
+
+// requiredDefaultRules is like requiredRules for the default settings, but generates the files only once.
+func requiredDefaultRules(t *testing.T) map[string][]byte {
+	t.Helper()
+	shared, err := defaultRuleFiles()
+	require.NoError(t, err)
+	files := maps.Clone(shared)
+	delete(files, "prometheus/rules/bot-recorded.yml")
+	return files
+}
 
 // requiredRules returns the generated rule files, except for the optional file, which dashboards and alerts must not need.
 func requiredRules(t *testing.T, cfg rules.Config) map[string][]byte {

@@ -24,7 +24,7 @@ func unfinishedChat(t *testing.T, clock string) string {
 func TestBackfillContinuesAfterTheLastEventOnlyIfAskedOrForAChatLog(t *testing.T) {
 	events := unfinishedChat(t, "08:10:00")
 	chatLog := testutil.TempFile(t, "shop.csv", "session_id,timestamp,role,text\nc,2026-03-02T08:50:00Z,user,hi\nc,2026-03-02T08:50:02Z,bot,hello\n")
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(2, map[string]struct {
 		args, lastSample string
 		closedChats      float64
 	}{
@@ -35,7 +35,7 @@ func TestBackfillContinuesAfterTheLastEventOnlyIfAskedOrForAChatLog(t *testing.T
 		"--to after a timeout":  {events + " --to=2026-03-05", "2026-03-03T09:00:00Z", 1},
 		"--until":               {events + " --to=openmetrics --until=2026-03-05", "2026-03-03T09:00:00Z", 1},
 		"chat log":              {chatLog, "2026-03-02T10:00:00Z", 1},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			code, out, log := runCommand(t, "", strings.Fields("backfill --step=1h "+c.args)...)
 			require.Zero(t, code, log)

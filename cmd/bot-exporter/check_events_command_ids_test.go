@@ -27,13 +27,13 @@ func chatsWith(n int, userFields, botFields string) string {
 
 func TestCheckHintsAtIDsThatAreNotIDs(t *testing.T) {
 	url, nc := startBroker(t)
-	for hint, events := range map[string]string{
+	for hint, events := range testutil.SampleMap(2, map[string]string{
 		"data.message looks like message text":       chatsWith(1, `"user":"u-#"`, `"message":"Sorry, I did not understand."`),
 		"data.message has the same value in many":    chatsWith(10, `"user":"u-#"`, `"message":"fallback"`),
 		`data.user is "anonymous"`:                   chatsWith(1, `"user":"anonymous"`, `"message":"m-#"`),
 		"data.user has the same value in more chats": chatsWith(30, `"user":"web-1"`, `"message":"m-#"`),
 		"data.text is ignored":                       chatsWith(1, `"user":"u-#","text":"Hello"`, `"message":"m-#"`),
-	} {
+	}) {
 		t.Run(hint, func(t *testing.T) {
 			for _, line := range lines(events) {
 				_, err := nc.Request("bot.events.b", []byte(line), proctest.Timeout)

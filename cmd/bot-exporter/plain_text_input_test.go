@@ -11,14 +11,14 @@ import (
 
 func TestPlainTextIsExplainedWithoutQuotingIt(t *testing.T) {
 	const transcript = "looks like a plain-text chat transcript, such as a WhatsApp export; "
-	for name, c := range map[string]struct{ lines, want string }{
+	for name, c := range testutil.SampleMap(2, map[string]struct{ lines, want string }{
 		"Android":             {"12/03/2026, 09:15 - Zelda: my parcel\n", transcript},
 		"Android with commas": {"12/03/2026, 09:15 - Zelda: hello, my parcel\n", transcript},
 		"12-hour clock":       {"3/12/26, 9:15\u202fAM - Messages are encrypted.\n3/12/26, 9:16\u202fAM - Zelda: my\nparcel\n", transcript},
 		"iPhone":              {"\u200e[12.03.26, 09:15:02] Zelda: my parcel\r\n", transcript},
 		"iPhone with commas":  {"[12/03/2026, 09:15:02] Zelda: hello, my parcel, please\n", transcript},
 		"prose":               {"Zelda asked about a parcel.\n", "looks like plain text; "},
-	} {
+	}) {
 		file := testutil.TempFile(t, "chat.txt", strings.Repeat(c.lines, 20))
 		for _, command := range []string{"report", "chats", "replay", "check", "why BotSilent", "verdict --from=1d", "backfill --dry-run"} {
 			t.Run(name+"/"+command, func(t *testing.T) {

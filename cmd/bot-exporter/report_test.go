@@ -219,7 +219,7 @@ func TestReportQueriesFollowThePrometheusFlags(t *testing.T) {
 }
 
 func TestReportFormatFollowsTheFileExtension(t *testing.T) {
-	for name, begins := range map[string]string{"week.htm": "<!doctype html>", "week.HTML": "<!doctype html>", "week.Csv": "module,", "week.txt": "WARNINGS ABOUT THE INPUT\n"} {
+	for name, begins := range testutil.SampleMap(2, map[string]string{"week.htm": "<!doctype html>", "week.HTML": "<!doctype html>", "week.Csv": "module,", "week.txt": "WARNINGS ABOUT THE INPUT\n"}) {
 		t.Run(name, func(t *testing.T) {
 			output := filepath.Join(t.TempDir(), name)
 			code, _, text := runCommand(t, "", "report", sample, "--from=2026-03-02", "--to=2026-03-02", "--output="+output)
@@ -234,13 +234,13 @@ func TestReportFormatFollowsTheFileExtension(t *testing.T) {
 func TestOfflineCommandsFailWithoutValidEvents(t *testing.T) {
 	const event = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user",TIME"data":{"bot":"b","channel":"web","chat":"c","user":"u"MORE}}`
 	const at, why = `"time":"2026-12-01T08:00:00Z",`, "standard input has no valid events (1 rejected); to see why, run \"bot-exporter check --explain -\"\n"
-	for name, c := range map[string]struct{ events, wantText string }{
+	for name, c := range testutil.SampleMap(2, map[string]struct{ events, wantText string }{
 		"no event":                    {"", "standard input contains no events\n"},
 		"malformed JSON":              {`{"specversion":`, why},
 		"rejected":                    {strings.NewReplacer("TIME", at, "MORE", "", "chat", "chat_id").Replace(event), why},
 		"rejected and without a time": {strings.NewReplacer("TIME", "", "MORE", "", "chat", "chat_id").Replace(event), why},
 		"without a time":              {strings.NewReplacer("TIME", "", "MORE", "").Replace(event), "no event in standard input has a time; set the \"time\" attribute on every event\n"},
-	} {
+	}) {
 		for _, command := range []string{"replay -", "report --from=2026-12 -", "backfill --events=-", "chats --events=-", "verdict --events=-", "why BotSilent --events=-"} {
 			t.Run(name+": "+command, func(t *testing.T) {
 				var out, errOut strings.Builder

@@ -16,7 +16,7 @@ func runCommand(t *testing.T, stdin string, args ...string) (code int, stdout, s
 	if !testing.Short() {
 		return runProgram(t, stdin, args...)
 	}
-	defer debug.SetGCPercent(100) // The chats command changes this setting.
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // The chats command changes this setting.
 	ctx, cancel := context.WithTimeout(t.Context(), proctest.Timeout)
 	defer cancel()
 	var out, errOut proctest.Output

@@ -106,7 +106,7 @@ func TestWhyDistinguishesTypesOfCauses(t *testing.T) {
 		add(holiday.Add(7*time.Hour), 0, "message.bot", `"channel":"web","chat":"last"`)
 		return text.String()
 	}
-	for wantText, later := range map[string]func() (string, float64){
+	for wantText, later := range testutil.SampleMap(1, map[string]func() (string, float64){
 		`Likely cause: device "mobile"\n  \d\d% of 1[78]\d matching bot messages were fallbacks, compared with [34]\d% before\.\n` +
 			`  The rate is not much higher, but the number of matching bot messages rose from the usual 3\d to 1[78]\d\.\n  Example chats: c\d+ and c\d+\n` +
 			`\nThe other bot messages are not affected\.\n  \d% of \d+ bot messages were fallbacks, compared with \d% before\.\n` +
@@ -126,7 +126,7 @@ func TestWhyDistinguishesTypesOfCauses(t *testing.T) {
 			`\nThe bot shop had a release at 2026-12-23 23:50 UTC\. To check that release, run: \S+ verdict --from=2026-12-23T23:50:00Z --bot=shop --channel=web --events=\S+/events\.ndjson\n$`: func() (string, float64) {
 			return []string{"desktop", "mobile"}[rng.IntN(2)], 0.6
 		},
-	} {
+	}) {
 		t.Run(strings.Split(wantText, `\n`)[0], func(t *testing.T) {
 			path := testutil.TempFile(t, "events.ndjson", stream(later))
 			code, out, end := runCommand(t, "", "why", "Fallback rate", "--channel=web", "--from=2026-12-24T00:00:00Z", "--events="+path)

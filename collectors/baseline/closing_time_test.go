@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // A closure is a part of every week with a share of the traffic and a rate of its own. Its hours count from the day of the onset.
@@ -42,7 +44,7 @@ func TestWeeklyClosureIsNoIncident(t *testing.T) {
 }
 
 func TestWeeklyClosureDoesNotEndAnUnfixedProblem(t *testing.T) {
-	for name, c := range closures {
+	for name, c := range testutil.SampleMap(2, closures) {
 		t.Run(name, func(t *testing.T) {
 			for _, staffed := range []bool{false, true} {
 				s := simulateChannels(1, Spec{Staffed: staffed}, horizon, nil, c.of(broken(1200, 0.12, 0.5, unfixed)))[0]

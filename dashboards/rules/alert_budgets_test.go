@@ -11,6 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // spend adds the cost series of a model with a constant daily cost between two dates, as an
@@ -43,7 +44,7 @@ func TestBudgetAlertsFireOnTheExpectedDays(t *testing.T) {
 	steady := func(currency, from, until string, daily float64) costs {
 		return func(h *history) { h.spend(t, "m", currency, from, until, daily) }
 	}
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(3, map[string]struct {
 		budget               string
 		spend                []costs
 		runningOut, exceeded string
@@ -60,7 +61,7 @@ func TestBudgetAlertsFireOnTheExpectedDays(t *testing.T) {
 		"budget for a provider":  {`match: 'provider="openai"'`, []costs{steady("USD", "1970-03-01", "1970-04-01", 20)}, "1970-03-08..1970-03-25", "1970-03-26..1970-03-31"},
 		"budget for all bots":    {"currency: USD", []costs{steady("USD", "1970-03-01", "1970-04-01", 20)}, "1970-03-08..1970-03-25", "1970-03-26..1970-03-31"},
 		"budget for another bot": {"bot: bank", []costs{steady("USD", "1970-03-01", "1970-04-01", 20)}, "", ""},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			cfg, err := decodeConfig("budgets: [{amount: 500, " + c.budget + "}]")
 			require.NoError(t, err)

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
@@ -265,7 +266,7 @@ func TestAlertsFireAndResolveInEdgeCases(t *testing.T) {
 	for _, a := range alerts {
 		rules[a.Name] = append(rules[a.Name], a)
 	}
-	for _, f := range firingCases {
+	for _, f := range testutil.Sample(20, firingCases) {
 		name, severity, _ := strings.Cut(f.alert, " ")
 		t.Run(f.alert, func(t *testing.T) {
 			every, past := parseDuration(t, f.interval), f.history(t)
@@ -300,6 +301,13 @@ func TestAlertsFireAndResolveInEdgeCases(t *testing.T) {
 				assert.True(t, on[parseDuration(t, at).Truncate(every)], "does not fire after %s: %s", at, f.series)
 			}
 		})
+	}
+	if testutil.Sampling() {
+		all := testutil.ReadText(t, "testdata/messages.txt")
+		for title := range messages {
+			assert.Contains(t, all, title)
+		}
+		return
 	}
 	var text strings.Builder
 	for _, title := range slices.Sorted(maps.Keys(messages)) {

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
@@ -137,7 +138,7 @@ func TestExplainedIncidentFiresIfTheAlertIsCriticalOrItsCauseIsOff(t *testing.T)
 }
 
 func TestSettingsDecideWhichRulesFire(t *testing.T) {
-	for _, c := range []struct {
+	for _, c := range testutil.Sample(3, []struct {
 		usual, now     float64
 		settings, want string
 	}{
@@ -155,7 +156,7 @@ func TestSettingsDecideWhichRulesFire(t *testing.T) {
 		{0.05, 0.15, "severity: critical", "learned warning"},
 		{0.05, 0.4, "severity: critical", "learned warning, fixed critical"},
 		{0.05, 0.4, "severity: critical, sensitivity: normal", "learned critical"},
-	} {
+	}) {
 		t.Run(fmt.Sprint(c), func(t *testing.T) {
 			h := handoverBot(t, "a", 400, c.usual, phase{8, 400, c.now})
 			assert.Equal(t, c.want, kindsOf(h.afterOnset(t, forAllBots(handoverAlert, c.settings), 8)))

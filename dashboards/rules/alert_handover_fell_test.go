@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 const fellAlert = "BotHandoverFell"
@@ -30,7 +32,7 @@ func helpDesk(t *testing.T, hourly float64, opens func(day int) int) history {
 func TestHandoverFellIgnoresAClockChangeButNotAMissingMorning(t *testing.T) {
 	const step = 5 * time.Minute
 	rules := rulesNamed(t, fellAlert, "{}")
-	for _, hourly := range []float64{120, 6000} {
+	for _, hourly := range testutil.Sample(1, []float64{120, 6000}) {
 		for shift, want := range map[int]int{-1: 0, 1: 0, 4: 1} {
 			t.Run(fmt.Sprint(hourly, " chats an hour, shift ", shift), func(t *testing.T) {
 				h := helpDesk(t, hourly, func(day int) int { return 8 + shift*(day/learningDays) })
@@ -60,7 +62,7 @@ func TestHandoverFellFiresWithinTwoHoursAndResolvesOnce(t *testing.T) {
 }
 
 func TestHandoverFellKeepsTheMeaningOfAWrittenFactor(t *testing.T) {
-	for _, c := range []struct {
+	for _, c := range testutil.Sample(2, []struct {
 		rate           float64 // was 0.2
 		settings, want string
 	}{
@@ -70,7 +72,7 @@ func TestHandoverFellKeepsTheMeaningOfAWrittenFactor(t *testing.T) {
 		{0.08, "factor: 0.33", ""},
 		{0.08, "factor: 0.5", " warning"},
 		{0, "factor: 0.33", "learned warning"},
-	} {
+	}) {
 		h := handoverBot(t, "a", 400, 0.2, phase{8, 400, c.rate})
 		for _, config := range []string{forAllBots(fellAlert, c.settings), forShop(fellAlert, c.settings)} {
 			alerts := h.evaluate(t, rulesNamed(t, fellAlert, config), onset, onset+8*time.Hour, coarseStep)
@@ -81,7 +83,7 @@ func TestHandoverFellKeepsTheMeaningOfAWrittenFactor(t *testing.T) {
 
 func TestWrittenFactorFindsAFallOfASmallBot(t *testing.T) {
 	rules := rulesNamed(t, fellAlert, forAllBots(fellAlert, "factor: 0.33"))
-	for hourly, within := range map[float64]float64{8: 70, 40: 15, 400: 5} {
+	for hourly, within := range testutil.SampleMap(1, map[float64]float64{8: 70, 40: 15, 400: 5}) {
 		h := handoverBot(t, "a", hourly, 0.11, phase{72, hourly, 0.025}, phase{48, hourly, 0.11})
 		alerts := h.evaluate(t, rules, onset, onset+120*time.Hour, coarseStep)
 		require.Len(t, alerts, 1, "%v chats an hour", hourly)

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // dailyScores returns the count and sum of a histogram with 4 scores an hour. The last daily average lasts until day 30.
@@ -18,7 +20,7 @@ func dailyScores(name, labels string, averages ...float64) string {
 func TestCSATLowFiresOncePerProblem(t *testing.T) {
 	const lasting, ended = "warning", "warning resolved"
 	incident := []float64{4, 4, 4, 4, 4, 4, 4, 4, 2, 2, 2, 4}
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(2, map[string]struct {
 		averages     []float64
 		config, want string
 	}{
@@ -30,7 +32,7 @@ func TestCSATLowFiresOncePerProblem(t *testing.T) {
 		"an incident, critical":        {incident, forAllBots("BotCSATLow", "severity: critical"), "critical resolved"},
 		"an incident, own target":      {incident, forAllBots("BotCSATLow", "below: 3.5"), ended},
 		"an unreported incident":       {incident, forAllBots("BotCSATDropped", "disabled: true"), ended},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			h := firingCase{interval: "30m", series: dailyScores("bot_csat_score", "", c.averages...)}.history(t)
 			h = h.withBaselines(t, 30*time.Minute, 20*oneDay)

@@ -8,6 +8,8 @@ import (
 	"github.com/prometheus/prometheus/promql"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // shopTraffic returns the series of a bot with 120 messages an hour by day, and 6 at night. From one hour of its life
@@ -33,7 +35,7 @@ type trafficChange struct {
 // Alertmanager lets the shortest window suppress the others, so no other rule may fire before or after it.
 func TestTrafficStoppedNotifiesOncePerOutage(t *testing.T) {
 	const noon, step = 15*24 + 12, 5 * time.Minute
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(2, map[string]struct {
 		changes []trafficChange
 		hours   float64 // until the alert resolves; 0 if it must not fire
 	}{
@@ -42,7 +44,7 @@ func TestTrafficStoppedNotifiesOncePerOutage(t *testing.T) {
 		"a week after a campaign":      {[]trafficChange{{192, 216, 20}, {noon, noon + 5, 0}}, 5},
 		"two weeks after a holiday":    {[]trafficChange{{24, 48, 0}, {noon, noon + 5, 0}}, 5},
 		"quiet night after a campaign": {[]trafficChange{{180, 216, 20}, {361, 363, 0}}, 0},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			h := firingCase{interval: "5m", series: shopTraffic(c.changes...)}.history(t).withBaselines(t, step, 27*oneDay)
 			alerts := h.evaluate(t, rulesNamed(t, "BotTrafficStopped", "{}"), 15*oneDay, 27*oneDay, step)
@@ -100,7 +102,7 @@ func TestTrafficStoppedNeedsAnExporterThatIsUpToDate(t *testing.T) {
 // The bot has 1,200 messages an hour, and the rules run from minute 1500 on.
 func TestTrafficStoppedWithSlowOrMissingScrapes(t *testing.T) {
 	const outage = "0+20x1500 30000x300"
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(3, map[string]struct {
 		interval, messages string
 		away, back         Duration // the exporter has no series in between
 		want               string
@@ -113,7 +115,7 @@ func TestTrafficStoppedWithSlowOrMissingScrapes(t *testing.T) {
 		"a short gap in an outage":   {"1m", outage, 1515, 1535, "critical critical warning"},
 		"a long gap in an outage":    {"1m", outage, 1600, 1670, "critical critical warning"},
 		"a gap after an outage":      {"1m", "0+20x1500 30000x15 30020+20x400", 1540, 1600, "critical resolved"},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			h := firingCase{interval: c.interval, series: userMessages + c.messages + "; bot_exporter_ready 1x1900"}.history(t)
 			h = h.withBaselines(t, parseDuration(t, c.interval), 30*time.Hour).without(c.away*minute, c.back*minute)

@@ -14,6 +14,8 @@ import (
 	"github.com/prometheus/prometheus/promql/parser"
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 type route struct {
@@ -278,7 +280,7 @@ func shouldInhibit(source, target map[string]string) bool {
 
 func TestAlertmanagerInhibitsRedundantAlerts(t *testing.T) {
 	config := shippedAlertmanagerConfig(t)
-	for name, cfg := range routingConfigs() {
+	for name, cfg := range testutil.SampleMap(1, routingConfigs()) {
 		t.Run(name, func(t *testing.T) {
 			var all []map[string]string
 			for _, a := range AlertRules(cfg) {

@@ -8,12 +8,14 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func TestRuleFilesHaveShortLinesAndTheSummaryFirst(t *testing.T) {
 	withReplicas := Defaults() // as in the Helm chart
 	withReplicas.Replicas = []string{"instance"}
-	for _, cfg := range []Config{Defaults(), withReplicas} {
+	for _, cfg := range testutil.Sample(1, []Config{Defaults(), withReplicas}) {
 		files, err := Generate(cfg)
 		require.NoError(t, err)
 		delete(files, readmeFile)

@@ -34,7 +34,7 @@ func TestRuleGroupsFitMimirAndAmazonLimits(t *testing.T) {
 	const rules, groups, bytes = 20, 70, 1e6
 	cfg, err := decodeConfig(`overrides: [{bot: a}, {bot: b}, {bot: c}, {bot: d}, {bot: e}]`)
 	require.NoError(t, err)
-	for name, cfg := range map[string]Config{"default": Defaults(), "overrides": cfg} {
+	for name, cfg := range testutil.SampleMap(1, map[string]Config{"default": Defaults(), "overrides": cfg}) {
 		t.Run(name, func(t *testing.T) {
 			files, err := Generate(cfg)
 			require.NoError(t, err)

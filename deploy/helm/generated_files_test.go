@@ -25,9 +25,7 @@ func TestFilesAreCurrent(t *testing.T) {
 // All dashboards and rules must count replicas once, except for the health dashboard, which shows
 // each process.
 func TestReplicasAreMerged(t *testing.T) {
-	dir := t.TempDir()
-	require.NoError(t, run(dir))
-	files := contents(t, dir)
+	files := contents(t, files) // TestFilesAreCurrent compares them with the generator's output
 	require.Greater(t, len(files), 15)
 	require.NotEmpty(t, files["prometheusrule-replicas.yaml"])
 	for name, text := range files {

@@ -45,14 +45,14 @@ func TestResumeAfterLostTailCountsOnce(t *testing.T) {
 	const n = 3000
 	all := simulatedMessages(n)
 	for _, live := range []bool{true, false} {
-		for _, v := range []struct{ common, fresh int }{
+		for _, v := range testutil.Sample(3, []struct{ common, fresh int }{
 			// Each case gives how many messages survive and how many new messages follow. In this
 			// row, the loss is within the last 1,024 messages, which the engine remembers
 			// individually.
 			{n - 1, 0}, {n - 1, 1}, {n - 10, 3}, {n - 10, 10}, {n - 10, 500}, {n - 1023, 20}, {n - 1023, 2000},
 			// In this row, the loss goes back further, so the engine must search by stored time.
 			{n - 1024, 5}, {n - 1500, 700}, {n - 1500, 3000}, {2000, 0}, {1900, 50},
-		} {
+		}) {
 			// If the engine keeps running during the loss, test only some of the cases. It recovers
 			// in the same way as after a restart, and only detects the loss differently.
 			if live && v.fresh%100 != 0 {
@@ -141,13 +141,13 @@ func TestResumeAfterRepeatedRandomTailLoss(t *testing.T) {
 func TestResumeIgnoresDeletedMessages(t *testing.T) {
 	t.Parallel()
 	all := simulatedMessages(2000)
-	for name, change := range map[string]func(b *fakeBroker, now []stream.Message){
+	for name, change := range testutil.SampleMap(1, map[string]func(b *fakeBroker, now []stream.Message){
 		"around the divergence": func(b *fakeBroker, now []stream.Message) { b.messages = slices.Delete(now, 1880, 1960) },
 		"every second": func(b *fakeBroker, now []stream.Message) {
 			b.messages = slices.DeleteFunc(now, func(m stream.Message) bool { return m.Seq%2 == 0 })
 		},
 		"all but few": func(b *fakeBroker, now []stream.Message) { b.messages, b.first = now[1895:], 1896 },
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			store := &memoryStore{}
 			b := newBroker(all)
@@ -333,7 +333,7 @@ func TestReconnectsPromptlyAfterLongOutage(t *testing.T) {
 func TestScrapedMessagesLostByBrokerMustBeReplaced(t *testing.T) {
 	t.Parallel()
 	all, store := simulatedMessages(400), &memoryStore{}
-	for _, v := range []struct{ common, lost uint64 }{{300, 100}, {280, 120}, {350, 50}} {
+	for _, v := range testutil.Sample(1, []struct{ common, lost uint64 }{{300, 100}, {280, 120}, {350, 50}}) {
 		t.Run(fmt.Sprint(v.common), func(t *testing.T) {
 			*store = memoryStore{}
 			b := newBroker(all[:300])

@@ -38,7 +38,7 @@ func TestReplicasMatchReferenceImplementation(t *testing.T) {
 				testutil.Slow(t)
 			}
 			t.Parallel()
-			all := reference.Messages(reference.Stories(seed, 6*step))
+			all := reference.Messages(reference.Stories(seed, testutil.SampleSize(4, 6)*step))
 			rules := slices.Insert(slices.Clone(all), changed, reference.Message{Change: 1})
 			b, first, second := newBroker(nil), &memoryStore{}, &memoryStore{}
 			for n := step; n <= len(all); n += step {

@@ -12,6 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // messagesOfDays returns simulated messages that end on the fourth day.
@@ -51,7 +52,7 @@ func TestHistorySurvivesFailuresOfTheStore(t *testing.T) {
 	want := historyAfter(t, messages, steady, steady.storedDays)
 	require.Len(t, steady.days, 3)
 	failure := errors.New("disk failure")
-	for name, store := range map[string]*memoryStore{"checkpoints fail": {saveErr: failure}, "history files fail": {dayErr: failure}} {
+	for name, store := range testutil.SampleMap(1, map[string]*memoryStore{"checkpoints fail": {saveErr: failure}, "history files fail": {dayErr: failure}}) {
 		t.Run(name, func(t *testing.T) {
 			part := messages[:len(messages)*2/3]
 			r := run(t, testConfig(), newBroker(part), store)

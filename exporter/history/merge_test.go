@@ -15,6 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // The tests in this file count parts of one stream, in which each user returns after 35 hours.
@@ -104,7 +105,7 @@ func TestALongerButWorseCountOnlyAddsTheMissingTime(t *testing.T) {
 func TestMergedCountsHaveEveryMessageOnce(t *testing.T) {
 	random := rand.New(rand.NewPCG(2, 2))
 	zones := []string{"UTC", "UTC", "Europe/Rome", "Asia/Kathmandu"}
-	for round := range 15 {
+	for round := range testutil.SampleSize(3, 15) {
 		var files []File
 		read := map[int]bool{}
 		for range 3 {

@@ -20,6 +20,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
@@ -107,7 +108,8 @@ func totals(t *testing.T, files []File, def *metric.Def) (list []int64) {
 func TestRestartsAndReadsDoNotChangeTheFiles(t *testing.T) {
 	cfg, random := configIn(t, "Asia/Kolkata"), rand.New(rand.NewPCG(1, 1))
 	steady, restarted := newCounter(cfg), newCounter(cfg)
-	end := start.AddDate(0, 0, 4)
+	days := testutil.SampleSize(1, 4)
+	end := start.AddDate(0, 0, days)
 	for at, e := range simulate.New(simulate.Config{Seed: 2, Start: start, ChatsPerHour: 4}).Until(end) {
 		for _, c := range []*counter{steady, restarted} {
 			copied := *e
@@ -123,7 +125,7 @@ func TestRestartsAndReadsDoNotChangeTheFiles(t *testing.T) {
 		}
 	}
 	want := contents(t, steady.Unstored(end.UnixNano()))
-	require.Len(t, want, 5)
+	require.Len(t, want, days+1)
 	got := contents(t, restarted.Unstored(end.UnixNano()))
 	require.Equal(t, slices.Sorted(maps.Keys(want)), slices.Sorted(maps.Keys(got)))
 	for name := range want {

@@ -19,6 +19,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/semaphore"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // compressionFormat is a format that senders use, with the name under which they declare it.
@@ -62,7 +64,7 @@ func (f compressionFormat) compress(t testing.TB, text string) string {
 func TestCompressedRequestsAreAcceptedUpToTheLimit(t *testing.T) {
 	const limit = 4 * maxSmallBody
 	span := strings.NewReplacer("RESOURCE", `{"key": "service.name", "value": {"stringValue": "shop"}}`, "SPAN", "").Replace(oneSpan)
-	for name, format := range compressionFormats {
+	for name, format := range testutil.SampleMap(2, compressionFormats) {
 		t.Run(name, func(t *testing.T) {
 			r := newReceiver(t, Config{MaxOTLPBytes: limit})
 			post := func(path, body string) *httptest.ResponseRecorder {

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
@@ -28,7 +29,7 @@ func TestRejectedBatchCountsAllItsEvents(t *testing.T) {
 	array := func(events ...string) string { return "[" + strings.Join(events, ",") + "]" }
 	lines := func(events ...string) string { return strings.Join(events, "\n") }
 	type counts = map[string]uint64
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(6, map[string]struct {
 		body, explanation string
 		want              counts
 	}{
@@ -55,7 +56,7 @@ func TestRejectedBatchCountsAllItsEvents(t *testing.T) {
 		"a dead letter from the sender": {array(valid(2), string(deadLetter)), "event 3: malformed", counts{" malformed": 3}},
 		"an invalid event before a syntax error": {lines(noBot, customEvent, customEvent[:40]), "event 1: missing_field",
 			counts{"custom missing_field: data.bot": 1, "custom missing_field": 1, " malformed": 1}},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			r := newReceiver(t, Config{})
 			resp := r.post("/", c.body)

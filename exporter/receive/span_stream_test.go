@@ -59,7 +59,7 @@ func evaluatedSpans(evaluations ...int) string {
 }
 
 func TestEverySpanIsStoredOrRejectedAsTooLarge(t *testing.T) {
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(2, map[string]struct {
 		maxMsgSize  int32 // 0 lets the receiver create the span stream
 		evaluations []int
 		rejected    int
@@ -68,7 +68,7 @@ func TestEverySpanIsStoredOrRejectedAsTooLarge(t *testing.T) {
 		"a span that is too large":       {0, []int{1, 1000, 1}, 1},
 		"a stream with a low limit":      {1000, slices.Repeat([]int{2}, 50), 0},
 		"large spans and a low limit":    {1000, []int{1, 20, 1, 1, 20, 1}, 2},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			r := newReceiver(t, Config{})
 			if c.maxMsgSize > 0 {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -66,7 +67,7 @@ func delayReply(events []event.Event) []event.Event {
 
 func TestChangesAreDatedAndLocated(t *testing.T) {
 	const when = " from 11 to 13 March "
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(3, map[string]struct {
 		edit chatEditor
 		from string
 		want []string
@@ -113,7 +114,7 @@ func TestChangesAreDatedAndLocated(t *testing.T) {
 			events[3].Model, events[3].Error = "new", "503"
 			return events
 		}), want: []string{"shop: LLM error rate" + when + "100.0% 0.0% +100.0 pp", "mostly in model p, new 100.0% " + None}},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			events := editedWeeks(t, c.edit)
 			for _, source := range []Source{events, historyOf(t, events)} {

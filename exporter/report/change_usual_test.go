@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -57,7 +58,7 @@ func TestEarlierIncidentsAreNotUsual(t *testing.T) {
 			return events
 		}, days...)
 	}
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(3, map[string]struct {
 		edit     chatEditor
 		from, to string
 		want     []string
@@ -90,7 +91,7 @@ func TestEarlierIncidentsAreNotUsual(t *testing.T) {
 			want: []string{"shop: Chats 70 280 -75%", "mostly in channel web 0 210 -100%"}},
 		"closed on each Tuesday": {edit: onDays(anyChat, dropChat, 3, 10), from: "2026-03-10", to: "2026-03-10"},
 		"a real fix":             {edit: outage(2, 3, 4, 5, 6, 7, 8), want: []string{"better: shop: Tool error rate 0.0% 100.0% -100.0 pp"}},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			period := parsePeriod(t, "2026-03-09", "2026-03-15")
 			if c.from != "" {

@@ -16,6 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // historyOf records the events of a source.
@@ -82,7 +83,7 @@ func comparableCSV(t *testing.T, r *Report) string {
 
 // The events include a change to daylight saving time, late events and ratings of closed chats.
 func TestHistoryEqualsAReplay(t *testing.T) {
-	const days = 24
+	days := testutil.SampleSize(16, 24)
 	for _, name := range []string{"Europe/Rome", "Asia/Kathmandu", "America/Havana", "Australia/Lord_Howe"} {
 		t.Run(name, func(t *testing.T) {
 			if testing.Short() && name != "Europe/Rome" {
@@ -97,7 +98,7 @@ func TestHistoryEqualsAReplay(t *testing.T) {
 			events := recorded(configIn(zone), simulate.New(simulate.Config{Seed: 5, Start: start, ChatsPerHour: 3, Location: zone}), now)
 			stored := historyOf(t, events)
 			random := rand.New(rand.NewPCG(1, 2))
-			for i := range shortOr(4, 8) {
+			for i := range testutil.SampleSize(1, shortOr(4, 8)) {
 				first := start.AddDate(0, 0, 1+random.IntN(days))
 				from, to := first.Format(time.DateOnly), first.AddDate(0, 0, random.IntN(12)).Format(time.DateOnly)
 				if i%4 == 3 {
@@ -138,7 +139,7 @@ func simulatedHistory(t *testing.T) *HistorySource {
 }
 
 func TestHistoryNamesMissingDays(t *testing.T) {
-	for name, spoil := range map[string]func(h *HistorySource, day int){
+	for name, spoil := range testutil.SampleMap(1, map[string]func(h *HistorySource, day int){
 		"deleted": func(h *HistorySource, day int) { h.Files = slices.Delete(h.Files, day, day+1) },
 		"damaged": func(h *HistorySource, day int) {
 			data, _ := h.Files[day].Read()
@@ -149,7 +150,7 @@ func TestHistoryNamesMissingDays(t *testing.T) {
 		"unreadable": func(h *HistorySource, day int) {
 			h.Files[day].Read = func() ([]byte, error) { return nil, errors.New("I/O error") }
 		},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			h, damaged := simulatedHistory(t), 0
 			h.OnDamage = func(history.Label, error) { damaged++ }

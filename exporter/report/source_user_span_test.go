@@ -50,7 +50,7 @@ func randomVisits(random *rand.Rand, days int) (h *HistorySource, users [][]stri
 
 func TestLongerPeriodNeverHasFewerUsers(t *testing.T) {
 	const days = 7
-	for seed := range shortOr(4, 60) {
+	for seed := range shortOr(1, 60) {
 		random := rand.New(rand.NewPCG(uint64(seed), 0))
 		h, users := randomVisits(random, days)
 		missing := make([]bool, 1+days)

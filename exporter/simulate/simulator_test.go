@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 var monday = time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
@@ -160,7 +161,7 @@ func TestUnscriptedEnumFieldsAreFilled(t *testing.T) {
 
 func TestIncidentSuppressesEventsOnlyWhileItLasts(t *testing.T) {
 	answers := func(e *event.Event) bool { return e.Kind == event.MessageBot && !e.Proactive }
-	for kind, c := range map[string]struct {
+	for kind, c := range testutil.SampleMap(2, map[string]struct {
 		suppressed, unaffected func(*event.Event) bool // events that the incident suppresses, and events that continue
 	}{
 		silentBot:   {answers, func(e *event.Event) bool { return e.Kind == event.MessageUser || e.Proactive }},
@@ -169,7 +170,7 @@ func TestIncidentSuppressesEventsOnlyWhileItLasts(t *testing.T) {
 		wrongVotes:  {func(e *event.Event) bool { return e.Kind == event.CSATSubmitted && e.Score <= e.Scale }, answers},
 		holiday:     {func(e *event.Event) bool { return e.Kind == event.ChatStarted }, nil},
 		slowAnswers: {func(e *event.Event) bool { return e.Kind == event.LLMCalled && e.Duration < uint64(2*second) }, answers},
-	} {
+	}) {
 		t.Run(kind, func(t *testing.T) {
 			var list Incidents
 			require.NoError(t, list.Set(kind+"@2026-03-02T13:00:00Z/1h"))

@@ -15,6 +15,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/faultfs"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -359,7 +360,7 @@ func TestSavedCheckpointsSurvivePowerCuts(t *testing.T) {
 	if testing.Short() {
 		runs = 1000
 	}
-	for seed := range uint64(runs) {
+	for seed := range uint64(testutil.SampleSize(250, runs)) {
 		l := &powerCutRun{disk: faultfs.NewDisk(seed), rng: random(seed)}
 		l.faults = seed%2 == 0
 		for range 1 + l.rng.IntN(4) {

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 var rejectionWarning = regexp.MustCompile(`rejected events are missing .* events=1\n`)
@@ -41,7 +42,7 @@ func dailyChats() (days []string) {
 
 func TestWarningCountsOnlyTheRejectedEventsThatCanAffectTheResult(t *testing.T) {
 	const message, rating = "message.user", "csat.submitted"
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(2, map[string]struct {
 		at         time.Time
 		kind, want string
 	}{
@@ -53,7 +54,7 @@ func TestWarningCountsOnlyTheRejectedEventsThatCanAffectTheResult(t *testing.T) 
 		"in a repeat contact":        {december(14, 23, 59), message, "chats"},
 		"later":                      {december(15, 0, 1), message, ""},
 		"late rating":                {december(19, 0, 1), rating, "chats verdict why"},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			commandtest.EnterExampleDir(t)
 			invalid := commandtest.EventLine(c.at, "/v1 shop web x", c.kind, `,"env":7`)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // serveUntil returns a function that runs a command on a stream without ticks. The stream has a chat every three minutes for four days.
@@ -28,7 +29,7 @@ func serveUntil(t *testing.T, end time.Time) func(command string) string {
 }
 
 func TestDeadBotIsNoticedWithoutTicks(t *testing.T) {
-	for name, silence := range map[string]time.Duration{"for hours": 13 * time.Hour, "for longer than time.max_jump": 30 * time.Hour} {
+	for name, silence := range testutil.SampleMap(1, map[string]time.Duration{"for hours": 13 * time.Hour, "for longer than time.max_jump": 30 * time.Hour}) {
 		t.Run(name, func(t *testing.T) {
 			died := time.Now().Add(-silence)
 			run := serveUntil(t, died)

@@ -25,6 +25,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/badmodel"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -109,7 +110,7 @@ var foundInBothChannels = []string{"[success]", `[shop model "small-2" app up ha
 
 // The limit on messages is below the size of the stream, so events that inherit fields must not make the search read all of it.
 func TestSearchNamesTheCauseFromASample(t *testing.T) {
-	for _, ownJSON := range []bool{false, true} {
+	for _, ownJSON := range testutil.Sample(1, []bool{false, true}) {
 		t.Run(fmt.Sprint("mapping=", ownJSON), func(t *testing.T) {
 			bots := &badmodel.Bots{Count: 1, ChatsPerDay: 300, OwnJSON: ownJSON}
 			cfg, _ := startEngine(t, bots, natsWithWeek(t, bots, 10*time.Hour, false))
@@ -127,7 +128,7 @@ func TestSearchNamesTheCauseFromASample(t *testing.T) {
 func TestFailedSearchIsCountedWhileCountingGoesOn(t *testing.T) {
 	bots := &badmodel.Bots{Count: 1, ChatsPerDay: 300}
 	cfg, js := startEngine(t, bots, natsWithWeek(t, bots, 10*time.Hour, true)) // The server's caches would blur the heap.
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(2, map[string]struct {
 		result string
 		spoil  func(*Finder)
 	}{
@@ -143,7 +144,7 @@ func TestFailedSearchIsCountedWhileCountingGoesOn(t *testing.T) {
 		"full exporter":  {"memory_limit", func(*Finder) { debug.SetMemoryLimit(1 << 20) }},
 		"missing stream": {"error", func(f *Finder) { f.cfg.Events.Stream.Stream = "OTHER" }},
 		"panic":          {"error", func(f *Finder) { f.cfg.Events.Config.KPIs.Session.Location = nil }},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
 			defer debug.SetGCPercent(debug.SetGCPercent(100))

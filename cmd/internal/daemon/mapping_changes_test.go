@@ -84,7 +84,7 @@ func (tm *team) countAndCrash(flags string) {
 }
 
 func TestChangedSubjectsApplyAfterTheLastScrape(t *testing.T) {
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(2, map[string]struct {
 		from, to string
 		want     [3]float64
 	}{
@@ -96,7 +96,7 @@ func TestChangedSubjectsApplyAfterTheLastScrape(t *testing.T) {
 		"nothing counted": {"--nats.subjects=a.typo", "--nats.subjects=a.>", [3]float64{3, 0, 0}},
 		"rebase":          {"--nats.subjects=a.>", "--on-stream-mismatch=rebase", [3]float64{3, 1, 1}},
 		"reset":           {"--nats.subjects=a.>", "--nats.subjects=b.> --on-stream-mismatch=reset", [3]float64{0, 3, 0}},
-	} {
+	}) {
 		for _, end := range []string{"stop", "crash"} {
 			t.Run(name+" after a "+end, func(t *testing.T) {
 				if end == "stop" {

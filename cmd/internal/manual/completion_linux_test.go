@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // The test types command lines with tabs into an interactive shell on a terminal. A shell function
@@ -27,11 +29,11 @@ func TestCompletionInInteractiveShells(t *testing.T) {
 		{"serve --sec\t", "serve --sec"},
 	}
 	m := sample()
-	for name, shell := range map[string]struct{ command, script, load string }{
+	for name, shell := range testutil.SampleMap(1, map[string]struct{ command, script, load string }{
 		"bash":         {"bash --norc -i", m.BashCompletion(), "source ../_my-tool"},
 		"zsh in fpath": {"zsh -f -i", m.ZshCompletion(), "fpath=($PWD:h $fpath); autoload compinit; compinit -u -D"},
 		"zsh sourced":  {"zsh -f -i", m.ZshCompletion(), "autoload compinit; compinit -u -D; source ../_my-tool"},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			for _, program := range []string{"script", strings.Fields(shell.command)[0]} {
 				if _, err := exec.LookPath(program); err != nil {

@@ -13,6 +13,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
@@ -69,7 +70,7 @@ func validate(t *testing.T, s *jsonschema.Schema, payload []byte) error {
 
 func TestExamplesMatchOnlyTheirOwnSchema(t *testing.T) {
 	schemas := compile(t)
-	for _, k := range event.Kinds() {
+	for _, k := range testutil.Sample(4, event.Kinds()) {
 		t.Run(k.String(), func(t *testing.T) {
 			payload := Files()["examples/"+k.String()+".json"]
 			assert.NoError(t, validate(t, schemas[k], payload))

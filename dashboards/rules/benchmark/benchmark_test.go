@@ -22,6 +22,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -82,14 +83,22 @@ func days(from, until int) period { return period{from * day, until * day} }
 
 func (p period) contains(minute int) bool { return minute >= p.from && minute < p.until }
 
+var defaultFiles = sync.OnceValues(func() (map[string][]byte, error) { return rules.Generate(rules.Defaults()) })
+
 // loadRules generates the rules, and selects the alerts whose names contain a match of the pattern.
 // The settings are entries of the configuration's alerts section.
 func loadRules(t *testing.T, pattern, settings string) *promtest.Rules {
+	pattern = ".*(" + pattern + ").*"
+	if settings == "" {
+		files, err := defaultFiles()
+		require.NoError(t, err)
+		return promtest.LoadRules(t, files, pattern)
+	}
 	cfg := rules.Defaults()
 	require.NoError(t, rules.Decode("alerts: {"+settings+"}", &cfg, new(rules.Warnings)))
 	files, err := rules.Generate(cfg)
 	require.NoError(t, err)
-	return promtest.LoadRules(t, files, ".*("+pattern+").*")
+	return promtest.LoadRules(t, files, pattern)
 }
 
 // checkGoal checks that a case misses its goal only if it is listed as a known failure.

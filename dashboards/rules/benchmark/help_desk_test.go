@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 const deskAlerts = "EventsMissing|HandoverWait|Unanswered"
@@ -60,7 +62,7 @@ func TestHelpDeskAlertsOnlyWhileItHasAProblem(t *testing.T) {
 	for desk, changes := range helpDesks {
 		for _, problem := range deskProblems {
 			name := desk + "/" + problem.name
-			if !fullRun && !slices.Contains(quickDeskCases, name) {
+			if !fullRun && !slices.Contains(testutil.Sample(1, quickDeskCases), name) {
 				continue
 			}
 			t.Run(name, func(t *testing.T) {

@@ -8,11 +8,14 @@ import (
 
 	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // The test compares each rule's PromQL with its condition, on random histories that fall on both sides of the thresholds.
 func TestEveryRuleMatchesItsCondition(t *testing.T) {
 	const minRounds, maxRounds, minPerSide = 100, 200, 60
+	const sampledRounds = 2
 	for _, s := range scenarios {
 		if s.condition == nil {
 			continue
@@ -25,6 +28,9 @@ func TestEveryRuleMatchesItsCondition(t *testing.T) {
 			for round := 1; round <= maxRounds; round++ {
 				mismatches := s.compare(t, expr, sides, rng)
 				require.Empty(t, mismatches, "PromQL and the condition disagree at these times in round %d (PCG seed 1, 1)", round)
+				if testutil.Sampling() && round >= sampledRounds && len(sides) == 2 {
+					return
+				}
 				if round >= minRounds && min(sides[true], sides[false]) >= minPerSide {
 					return
 				}

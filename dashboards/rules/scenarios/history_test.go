@@ -99,7 +99,7 @@ func (in inputs) series(t *testing.T, subject string, times []time.Time, values 
 		}
 	}
 	for _, series := range slices.Sorted(maps.Keys(totals)) {
-		s := promql.Series{Metric: labelsOf(t, series, subject)}
+		s := promql.Series{Metric: labelsOf(t, series, subject), Floats: make([]promql.FPoint, 0, len(times))}
 		for i, v := range totals[series] {
 			if !math.IsNaN(v) {
 				s.Floats = append(s.Floats, promql.FPoint{T: times[i].UnixMilli(), F: v})

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -18,7 +19,7 @@ import (
 func releasedCharts(t *testing.T) map[string]string {
 	t.Helper()
 	charts := map[string]string{}
-	for _, release := range proctest.Releases() {
+	for _, release := range testutil.Sample(1, proctest.Releases()) {
 		charts[release] = filepath.Join(releasedDeployDir(t, release), "helm/bot-exporter")
 	}
 	return charts

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/tools/txtar"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -187,7 +188,7 @@ func TestChartRejectsInvalidValues(t *testing.T) {
 func TestChartAllowsEgressToNATS(t *testing.T) {
 	const anyPort = 0
 	const fromSecret = `{name: BOT_EXPORTER_NATS_URL, valueFrom: {secretKeyRef: {name: nats, key: url}}}`
-	for values, port := range map[string]int{
+	for values, port := range testutil.SampleMap(4, map[string]int{
 		`nats: {urls: ["nats://[::1]:4333"]}`:                                                              4333,
 		`nats: {urls: ["nats://a:4333", "tls://b:4333"]}`:                                                  4333,
 		`nats: {urls: ["wss://nats.example.com/path:1"]}`:                                                  443,
@@ -205,7 +206,7 @@ func TestChartAllowsEgressToNATS(t *testing.T) {
 		`{nats: {urls: null}, extraArgs: ["--nats.url=$(NATS_URL)"]}`:                                      anyPort,
 		`{nats: {urls: null}, extraArgs: ["--nats.url=nats://a:4333,nats://b:$(PORT)"]}`:                   anyPort,
 		`nats: {urls: null}`: anyPort,
-	} {
+	}) {
 		t.Run(values, func(t *testing.T) {
 			want := manifest{"protocol": "TCP"}
 			if port != anyPort {
@@ -220,7 +221,7 @@ func TestChartAllowsEgressToNATS(t *testing.T) {
 // "helm upgrade --reuse-values" uses the previous chart's values.yaml instead of the new chart's.
 func TestChartAcceptsReusedValuesOfReleases(t *testing.T) {
 	interval := regexp.MustCompile(`(?m)^checkpointInterval: .*`) // the only default that has changed
-	for _, release := range proctest.Releases() {
+	for _, release := range testutil.Sample(1, proctest.Releases()) {
 		t.Run(release, func(t *testing.T) {
 			old, dir := releasedDeployDir(t, release), t.TempDir()
 			values := read(t, old+"/helm/bot-exporter/values.yaml")
@@ -244,11 +245,11 @@ func TestMonitorsUseTheSchemeOfProbes(t *testing.T) {
 
 // GOMEMLIMIT must be 90% of the memory limit for every notation that Kubernetes accepts.
 func TestChartDerivesGOMEMLIMIT(t *testing.T) {
-	for limit, want := range map[string]string{
+	for limit, want := range testutil.SampleMap(4, map[string]string{
 		`.5Gi`: "483183820", `1.Gi`: "966367641", `"1073741824"`: "966367641", `134217728`: "120795955", `1073741824.0`: "966367641",
 		`1e9`: "900000000", `"129E+6"`: "116100000", `"12900000000e-2"`: "116100000", `200000k`: "180000000", `1E`: "900000000000000000",
 		`20480Ki`: "18874368", `1Ei`: "1037629354146162304", `1073741824000m`: "966367641", `1073741824000000000n`: "966367641",
-	} {
+	}) {
 		t.Run(limit, func(t *testing.T) {
 			text, err := rendered(t, `resources: {limits: {memory: `+limit+`}}`)
 			require.NoError(t, err)

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -67,6 +68,19 @@ func pages(t *testing.T) (list []string) {
 	return list
 }
 
+// anchorCache holds the anchors by path, because hundreds of links lead to the same few pages.
+var anchorCache sync.Map
+
+func anchorsOfFile(t *testing.T, path string) map[string]bool {
+	t.Helper()
+	if cached, ok := anchorCache.Load(path); ok {
+		return cached.(map[string]bool)
+	}
+	found := anchors(read(t, path))
+	anchorCache.Store(path, found)
+	return found
+}
+
 // resolves reports whether an address relative to dir leads to a file and, if the address has an
 // anchor, to a section of that file.
 func resolves(t *testing.T, dir, address string) bool {
@@ -74,7 +88,7 @@ func resolves(t *testing.T, dir, address string) bool {
 	target, anchor, _ := strings.Cut(address, "#")
 	path := filepath.Join(dir, target)
 	_, err := os.Stat(path)
-	return err == nil && (anchor == "" || strings.HasSuffix(path, ".md") && anchors(read(t, path))[anchor])
+	return err == nil && (anchor == "" || strings.HasSuffix(path, ".md") && anchorsOfFile(t, path)[anchor])
 }
 
 // Every relative link must lead to an existing file and, if it has an anchor, to an existing

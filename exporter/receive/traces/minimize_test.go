@@ -16,6 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/internal/spantest"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func repack(t testing.TB, spans []*span.Span) []*span.Span {
@@ -70,7 +71,7 @@ func recordedSpans(t testing.TB) map[string][]*span.Span {
 }
 
 func TestPackedSpansProduceTheSameEvents(t *testing.T) {
-	for name, spans := range recordedSpans(t) {
+	for name, spans := range testutil.SampleMap(20, recordedSpans(t)) {
 		t.Run(name, func(t *testing.T) {
 			stored := repack(t, spans)
 			require.Equal(t, span.Pack(spans), span.Pack(stored), "packing again must remove nothing more")
@@ -82,7 +83,7 @@ func TestPackedSpansProduceTheSameEvents(t *testing.T) {
 func TestPackUpToFillsTheLimit(t *testing.T) {
 	recorded := recordedSpans(t)
 	all := slices.Concat(recorded["ai-6"], recorded["genkit"], recorded["case logfire"])
-	for _, limit := range []int{0, 500, 2000, math.MaxInt} {
+	for _, limit := range testutil.Sample(2, []int{0, 500, 2000, math.MaxInt}) {
 		for spans := all; len(spans) > 0; {
 			packed, n := span.PackUpTo(spans, limit)
 			require.Equal(t, span.Pack(spans[:n]), packed)

@@ -208,7 +208,7 @@ func TestRecordedConversationsAreCountedInAnyDeliveryOrder(t *testing.T) {
 	want, got := readGoldenEvents(t, path), map[string][]string{}
 	for _, r := range recordings(t) {
 		packed := packTraces(t, r.Requests)
-		for mode, change := range map[string]func([]recorded) []recorded{
+		for mode, change := range testutil.SampleMap(2, map[string]func([]recorded) []recorded{
 			"as sent": func(r []recorded) []recorded { return r },
 			"ten times": func(r []recorded) []recorded {
 				for i := range r {
@@ -231,7 +231,7 @@ func TestRecordedConversationsAreCountedInAnyDeliveryOrder(t *testing.T) {
 			"backwards":       func(r []recorded) []recorded { slices.Reverse(r); return r },
 			"each span alone": func(r []recorded) []recorded { return oneSpanPerRequest(t, r) },
 			"long prompts":    func([]recorded) []recorded { return withLongPrompts(slices.Clone(r.Requests)) },
-		} {
+		}) {
 			t.Run(r.name+"/"+mode, func(t *testing.T) {
 				voice := strings.HasPrefix(r.name, "livekit") || strings.HasPrefix(r.name, "pipecat")
 				if voice && mode == "backwards" {

@@ -22,6 +22,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
@@ -133,7 +134,7 @@ func TestReconciledHistoryContinuesIntoExistingSamples(t *testing.T) {
 	require.NoError(t, err)
 	target := []Label{{Name: "job", Value: "bots"}}
 	var have []txtar.File
-	for _, f := range a.Files[1:] {
+	for n, f := range a.Files[1:] {
 		has, _, _ := bytes.Cut(f.Data, []byte("=>\n"))
 		only := []string{collectors.CustomEvents.Name, collectors.FeedbackRatings.Name}
 		if strings.Contains(f.Name, "votes") {
@@ -154,6 +155,9 @@ func TestReconciledHistoryContinuesIntoExistingSamples(t *testing.T) {
 		}
 		h, text := fit(storeKinds[0])
 		for _, storeKind := range storeKinds[1:] {
+			if testutil.Sampling() && n%8 > 0 {
+				break
+			}
 			other, same := fit(storeKind)
 			require.Equal(t, text, same, "%s: %s", name, storeKind)
 			for i := 0; h != nil && i < len(h.families); i++ {

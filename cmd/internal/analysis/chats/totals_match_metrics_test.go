@@ -13,6 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 var trafficStart = time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
@@ -115,11 +116,11 @@ func TestSumsOverRecordsEqualMetrics(t *testing.T) {
 	if !testing.Short() {
 		streams = append(streams, randomTraffic(2))
 	}
-	for name, o := range map[string]Options{
+	for name, o := range testutil.SampleMap(1, map[string]Options{
 		"as chats reads them":   {},
 		"as why reads them":     {Quiet: 3 * time.Minute, Keep: 15 * time.Minute, Turns: true},
 		"as verdict reads them": {Quiet: 10 * time.Minute, Old: "/old", New: "/new"},
-	} {
+	}) {
 		for i, k := range catalog {
 			if testing.Short() && o.Quiet > 0 && i%4 != 0 { // the options affect all KPIs alike
 				continue

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func TestDaysOffExcuseNoTotalFailure(t *testing.T) {
@@ -16,7 +18,7 @@ func TestDaysOffExcuseNoTotalFailure(t *testing.T) {
 		stalled = "ask 60s reply csat:4"
 		unhappy = "ask 1s reply csat:1"
 	)
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(2, map[string]struct {
 		steps       string // on the days off, including the day of the release
 		earlierDays int
 		isWorse     bool
@@ -27,7 +29,7 @@ func TestDaysOffExcuseNoTotalFailure(t *testing.T) {
 		"only the worst ratings": {unhappy, 9, true, ""},
 		"the worst ratings of three weeks": {unhappy, 14, false, "CSAT score is 1.00, compared with 4.00 on working days. " +
 			"Either that is usual on this day of the week, or the earlier days off had an outage and the release is worse."},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			var traffic strings.Builder
 			for day := range c.earlierDays + 1 {
@@ -46,7 +48,7 @@ func TestDaysOffExcuseNoTotalFailure(t *testing.T) {
 
 func TestReleaseAfterTwoHolidaysIsComparedWithWorkingDays(t *testing.T) {
 	const fast, usual, slow = "ask 1s reply", "ask 4s reply", "ask 12s reply"
-	for _, c := range []struct{ daysOff, release string }{{fast, usual}, {slow, slow}} {
+	for _, c := range testutil.Sample(1, []struct{ daysOff, release string }{{fast, usual}, {slow, slow}}) {
 		var traffic strings.Builder
 		fmt.Fprintln(&traffic, 0, 300, c.release)
 		for day := 1; day <= 14; day++ {

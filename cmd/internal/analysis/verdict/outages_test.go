@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // handovers returns the traffic for chats of which a percentage has a handover.
@@ -136,14 +137,14 @@ func TestOutageIsNotTheStandardForSingleMessages(t *testing.T) {
 }
 
 func TestFewGoodHoursDoNotMakeTheOtherHoursAnOutage(t *testing.T) {
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(1, map[string]struct {
 		earlier, now int // percentages of handovers
 		approved     bool
 	}{
 		"the usual level":          {14, 12, true},
 		"a collapse":               {60, 60, false},
 		"an outage and a new harm": {30, 12, false},
-	} {
+	}) {
 		r := judgeTraffic(t, handovers("1", 1400, c.earlier, "to=7")+handovers("1", 400, 1, "from=7")+handovers("0", 1800, c.now, ""))
 		assert.Equal(t, c.approved, r.Verdict == MayStay, "%s: %s", name, findings(r))
 	}
@@ -159,7 +160,7 @@ func TestLongRunOfFailedCallsIsNotTheStandard(t *testing.T) {
 }
 
 func TestWeeklyRhythmIsNoOutage(t *testing.T) {
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(1, map[string]struct {
 		first, length    int // the new period starts this many days before a Thursday
 		working, weekend int // percentages of handovers
 		want             float64
@@ -167,7 +168,7 @@ func TestWeeklyRhythmIsNoOutage(t *testing.T) {
 		"four working days": {9, 4, 24, 2, 0.24},
 		"Friday to Sunday":  {6, 3, 21, 3, 0.09},
 		"a weekend":         {5, 2, 10, 30, 0.3},
-	} {
+	}) {
 		var traffic strings.Builder
 		for day := c.first - c.length + 1; day <= 24; day++ {
 			percent := c.working
@@ -194,10 +195,10 @@ func TestGapInEarlierTrafficHidesNoLossOfChats(t *testing.T) {
 		twoGaps = "1 270 to=2 ask reply\n1 270 from=4 to=6 ask reply\n1 135 from=8 ask reply\n"
 		twoDays = "1,2 30 ask reply\n3 1200 ask reply\n"
 	)
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(1, map[string]struct {
 		earlier         string
 		actual, without int // the chats of the baseline, with and without the gaps
-	}{"one gap": {oneGap, 680, 1150}, "two gaps": {twoGaps, 675, 1157}, "two of three days": {twoDays, 30, 1200}} {
+	}{"one gap": {oneGap, 680, 1150}, "two gaps": {twoGaps, 675, 1157}, "two of three days": {twoDays, 30, 1200}}) {
 		r := judgeTraffic(t, c.earlier+"0 540 ask reply")
 		assert.Equal(t, TooFewChats, r.Verdict, name)
 		want := fmt.Sprintf("The release has 540 chats with a user message. The baseline has %d, but would have had about %d without its "+

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func TestRejectionsAreAttributedBySourceOrTime(t *testing.T) {
@@ -14,7 +16,7 @@ func TestRejectionsAreAttributedBySourceOrTime(t *testing.T) {
 	invalid := func(expected, now float64) []Rejection {
 		return []Rejection{{"custom", "invalid_value", expected, now}}
 	}
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(4, map[string]struct {
 		traffic string
 		want    []Rejection
 		doubt   string
@@ -44,7 +46,7 @@ func TestRejectionsAreAttributedBySourceOrTime(t *testing.T) {
 			doubt:   "7 rejected events cannot be attributed to either release.",
 		},
 		"no source, but history": {traffic: canary + "1 50 ask reply\n1 1 source= invalid\n0 90 source= invalid", want: invalid(6, 90)},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			r := judgeTraffic(t, c.traffic)
 			assert.True(t, r.HasRejections)

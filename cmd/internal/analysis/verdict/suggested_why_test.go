@@ -11,6 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
@@ -24,7 +25,7 @@ func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
 	}
 	choose := func(broken bool, yes, no string) string { return map[bool]string{true: yes, false: no}[broken] }
 	const topic = `Likely cause: topic "billing"`
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(3, map[string]struct {
 		describe       func(*commandtest.ScriptedChat)
 		code           int
 		finding, cause string
@@ -149,7 +150,7 @@ func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
 			c.Fields = choose(c.Chance(0.5), `,"language":"de"`, `,"language":"en"`)
 			c.Skipped = c.Released && strings.Contains(c.Fields, "de")
 		}, exitWorse, "Chats with a user message .* worse", `Likely cause: language "de"`},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			script := commandtest.ReleaseScript(c.describe)
@@ -165,7 +166,7 @@ func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
 			answer := script.Output(t, why.Command, question, commandtest.ScriptedRelease)
 			require.Contains(t, answer, c.cause)
 			require.NotContains(t, answer, " verdict ")
-			if testing.Short() && !strings.Contains(name, "costs") { // The keys of the KPIs vary little between the cases.
+			if testing.Short() && !strings.Contains(name, "costs") && !strings.Contains(name, "a fifth") { // The keys of the KPIs vary little between the cases.
 				return
 			}
 

@@ -85,7 +85,7 @@ func TestCanaryThatMayHaveLostAGroupIsADoubt(t *testing.T) {
 	rest := [2]served{{400, 4}, {400, 4}}
 	noApp := userGroups{web: rest, app: {{300, 4}, {}}}
 	noMobile := userGroups{desktop: rest, mobile: {{600, 4}, {10, 0}}}
-	for name, c := range map[string]struct{ traffic, want string }{
+	for name, c := range testutil.SampleMap(2, map[string]struct{ traffic, want string }{
 		"a device":              {noMobile.traffic(), `device "mobile" has 60% of the chats of the old release, but 2%`},
 		"a device, by routing":  {noMobile.traffic() + noMobile.dayBefore(true), ""},
 		"a channel":             {noApp.traffic(), ""},
@@ -112,7 +112,7 @@ func TestCanaryThatMayHaveLostAGroupIsADoubt(t *testing.T) {
 		},
 		"a small canary":              {userGroups{desktop: {{900, 4}, {50, 4}}, mobile: {{900, 4}, {50, 4}}}.traffic(), ""},
 		"most of a difficult channel": {userGroups{web: rest, app: {{600, 40}, {200, 40}}}.traffic(), ""},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			want := ""
@@ -132,7 +132,7 @@ func TestVerdictsOnUnevenCanaries(t *testing.T) {
 		euBefore     = "segment=eu from=-12 to=-2"
 		confounded   = "Containment rate is worse, but the different traffic may be the reason."
 	)
-	for name, c := range map[string]struct {
+	for name, c := range testutil.SampleMap(2, map[string]struct {
 		groups         userGroups
 		verdict, doubt string
 	}{
@@ -168,7 +168,7 @@ func TestVerdictsOnUnevenCanaries(t *testing.T) {
 			userGroups{us: {{600, 10}, {570, 10}}, eu: {{}, {30, 50}}}, TooFewChats,
 			`Containment rate is 50.0% for the segment "eu", compared with 90.0% for all chats of the old release.`,
 		},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			traffic := c.groups.traffic()
 			if !slices.ContainsFunc(slices.Collect(maps.Values(c.groups)), func(sides [2]served) bool { return sides[0].chats == 0 }) {

@@ -9,15 +9,16 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func TestWhyNamesTheBrokenTenant(t *testing.T) {
-	for _, c := range []struct{ fault, alert, rate string }{
+	for _, c := range testutil.Sample(1, []struct{ fault, alert, rate string }{
 		{"silence", "BotChatsAbandoned", "were abandoned"},
 		{"tool", "BotToolErrorsHigh", "failed"},
 		{"silence", "BotSegmentUnhealthy", "were abandoned"},
 		{"handover", "BotSegmentUnhealthy", "were escalated"},
-	} {
+	}) {
 		t.Run(c.alert+" "+c.fault, func(t *testing.T) {
 			script := commandtest.TenantScript(20, c.fault)
 			out := script.Output(t, Command, c.alert)
@@ -33,7 +34,7 @@ func TestWhyNamesTheBrokenTenant(t *testing.T) {
 
 func TestWhyNamesNoHealthyTenant(t *testing.T) {
 	script := commandtest.TenantScript(200, "")
-	for _, alert := range []string{"BotSegmentUnhealthy", "BotHandoverRateHigh", "BotToolErrorsHigh"} {
+	for _, alert := range testutil.Sample(1, []string{"BotSegmentUnhealthy", "BotHandoverRateHigh", "BotToolErrorsHigh"}) {
 		require.Contains(t, script.Output(t, Command, alert), "No likely cause was found.", alert)
 	}
 	out := script.Output(t, Command, "BotSegmentUnhealthy", "--segment=tenant 3")

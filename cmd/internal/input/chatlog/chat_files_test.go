@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 const header = "time,role\n"
@@ -72,7 +74,7 @@ func TestFilesThatAreNoChatsAreJoined(t *testing.T) {
 
 func TestFilesOfChatsAreToldFromPagesAndPeriodsAtAnyTraffic(t *testing.T) {
 	type message struct{ chat, at, number int }
-	for _, secondsPerChat := range []int{5, 60, 600, 3600, 20000} {
+	for _, secondsPerChat := range testutil.Sample(2, []int{5, 60, 600, 3600, 20000}) {
 		random := rand.New(rand.NewPCG(1, uint64(secondsPerChat)))
 		var messages []message
 		start := 0

@@ -14,6 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // counted is what the collectors make of a table.
@@ -135,7 +136,7 @@ func TestEveryChatOfAnIDCanBeAHandoverIfTheMarksOfMostIDsVary(t *testing.T) {
 
 func TestTheReaderSplitsAnIDWhereTheCollectorsDo(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
-	for range 100 {
+	for range testutil.SampleSize(20, 100) {
 		cfg := collectors.Defaults()
 		cfg.Session.IdleTimeouts = map[string]time.Duration{"Web": time.Duration(1+random.IntN(6)) * time.Minute}
 		cfg.Session.OperatorTimeout = time.Duration(1+random.IntN(12)) * time.Minute

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/internal/spantest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // inBothEncodings decodes a span from protobuf and from JSON.
@@ -103,14 +104,14 @@ func TestRequestThatEndsWithinLongJSONIsRejected(t *testing.T) {
 
 func TestOutlineNeedsLittleMemory(t *testing.T) {
 	const size = 4 << 20
-	for name, c := range map[string]struct{ start, repeated, end string }{
+	for name, c := range testutil.SampleMap(1, map[string]struct{ start, repeated, end string }{
 		"text":       {`[{"content":"`, "x", `"}]`},
 		"messages":   {`[`, `{"role":"user"},`, `0]`},
 		"members":    {`{`, `"a":1,`, `"b":1}`},
 		"role":       {`[{"role":[`, `1,`, `1]}]`},
 		"whitespace": {`[`, " ", `]`},
 		"number":     {`[`, "1", `]`},
-	} {
+	}) {
 		in := strings.NewReader(c.start + strings.Repeat(c.repeated, size/len(c.repeated)) + c.end)
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)

@@ -8,6 +8,8 @@ import (
 	"testing/iotest"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // result is a whole table. Each row has its cells joined with "¦".
@@ -66,11 +68,11 @@ func (e *endless) Read(p []byte) (int, error) {
 
 func TestOversizedRowIsRefusedWithoutReadingOn(t *testing.T) {
 	const header = "time,role,text\n2026-01-05 09:00,user,a\n"
-	for name, c := range map[string]struct{ start, rest, want string }{
+	for name, c := range testutil.SampleMap(1, map[string]struct{ start, rest, want string }{
 		"plain cell":     {header + "2026-01-05 09:01,bot,", "secret ", "line 3: the row is larger than the limit of 32 MiB"},
 		"unclosed quote": {header + `2026-01-05 09:01,bot,"`, "secret\n", "line 3: the row is larger than the limit of 32 MiB; check for a quote"},
 		"JSON":           {"[{\"role\":\"user\"},\n{\"text\":\"", "secret ", "line 2: the row or chat is larger than the limit of 32 MiB"},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			rest := &endless{text: strings.Repeat(c.rest, 10_000)}
 			_, err := readAll(io.MultiReader(strings.NewReader(c.start), rest))
@@ -84,10 +86,10 @@ func TestOversizedRowIsRefusedWithoutReadingOn(t *testing.T) {
 func TestTableMayExceedRowLimit(t *testing.T) {
 	text := strings.Repeat("long text ", 1000)
 	const rows = MaxRowBytes/10_000 + 100
-	for name, c := range map[string]struct{ start, row, end string }{
+	for name, c := range testutil.SampleMap(1, map[string]struct{ start, row, end string }{
 		"CSV":     {"time,role,text\r\n", `2026-01-05 09:00,user,"` + text + "\"\r\n", ""},
 		"wrapper": {"{\"data\":[\n", `{"time":"2026-01-05 09:00","role":"user","text":"` + text + "\"},\n", "null]}"},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			body := io.LimitReader(&endless{text: c.row}, int64(rows*len(c.row)))
 			all, err := readAll(io.MultiReader(strings.NewReader(c.start), body, strings.NewReader(c.end)), "role")
@@ -99,7 +101,7 @@ func TestTableMayExceedRowLimit(t *testing.T) {
 }
 
 func TestReadErrorIsReturned(t *testing.T) {
-	for _, row := range []string{"2026-01-05 09:00,user,hello\n", `{"time":"2026-01-05 09:00","role":"user"}` + "\n"} {
+	for _, row := range testutil.Sample(1, []string{"2026-01-05 09:00,user,hello\n", `{"time":"2026-01-05 09:00","role":"user"}` + "\n"}) {
 		for _, rows := range []int{1, 2 * sampleBytes / len(row)} {
 			_, err := readAll(io.MultiReader(strings.NewReader(strings.Repeat(row, rows)), iotest.ErrReader(io.ErrUnexpectedEOF)))
 			require.ErrorIs(t, err, io.ErrUnexpectedEOF, "a truncated gzip file must not pass for a whole table")
