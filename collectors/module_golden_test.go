@@ -102,7 +102,7 @@ func TestEveryExample(t *testing.T) {
 
 			for name, have := range map[string]string{"metrics.prom": exposition(f.set, c.Name), "kpis.txt": formatKPIs(f.set, c)} {
 				want := g.file(name)
-				require.NotNil(t, want, name)
+				require.NotNil(t, want, "add an empty section %s to %s", name, examplePath(c.Name))
 				if golden.Updating() {
 					*want = []byte(have)
 					require.NoError(t, os.WriteFile(examplePath(c.Name), txtar.Format(g.archive), 0o644))

@@ -215,8 +215,12 @@ func TestEveryReportedNumberIsShown(t *testing.T) {
 		for _, k := range m.KPIs {
 			expr, err := scope.KPI(k, promql.Range, "", k.GroupBy...).PromQL()
 			require.NoError(t, err)
-			assert.NotEqual(t, slices.Contains(hidden, k.Name), strings.Contains(panels.String(), plain.ReplaceAllString(expr, "")),
-				"%s: %s must be either in a panel or in shownDifferently: %s", m.Title, k.Name, expr)
+			isShown := strings.Contains(panels.String(), plain.ReplaceAllString(expr, ""))
+			if slices.Contains(hidden, k.Name) {
+				assert.False(t, isShown, "%s: remove %q from shownDifferently, because a panel's query now contains %s", m.Title, k.Name, expr)
+			} else {
+				assert.True(t, isShown, "%s: add a panel for %q, or list it in shownDifferently; no query contains %s", m.Title, k.Name, expr)
+			}
 		}
 	}
 }

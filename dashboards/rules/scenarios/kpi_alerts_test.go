@@ -86,7 +86,7 @@ var kpiScenarios = append(worseThanUsual(), []scenario{
 	},
 	{
 		rule: "BotHandoverUnanswered 1d", lasts: 16 * hour, step: hour, chart: above("missed", "accepted"),
-		inputs: inputs{
+		inputs: inputs{ // events per hour, before and during the problem
 			"accepted": counter("bot_handover_wait_seconds_count", 3, 0.5),
 			"missed":   counter("bot_handover_unanswered_total", 0.25, 3),
 		},
