@@ -303,7 +303,7 @@ func TestSummaryFiguresAreCorrectInEachColumn(t *testing.T) {
 	displayed := displayedRows(t, r)
 
 	// The page also has the changes of the chats, the containment rate and the costs.
-	botChanges := map[string][]string{"bank": {"-33%", "+25.0 pp", "+533% in EUR"}, "shop": {"+11%", "-20.0 pp worse", "+150% in EUR"}}
+	botChanges := map[string][]string{"bank": {"-33%", "+25.0 pp", "+533% in EUR"}, "shop": {"+11%", "20.0 pp worse", "+150% in EUR"}}
 	blocks := summaryTables(r)
 	require.Len(t, blocks, len(want))
 	for _, b := range blocks {
