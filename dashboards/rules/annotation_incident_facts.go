@@ -51,26 +51,26 @@ func (i incidentAlert) facts(b *builder) string {
 	return start + ifOpen + text + "{{ else }}" + i.problem + "{{ end }}." + i.likelyCause(b)
 }
 
-// timeQuery returns a template command for the text of a query that reads a timestamp of the alert's incident.
-func (i incidentAlert) timeQuery(b *builder, timestamp *metric.Def) string {
-	matchers, arguments := subjectMatchers(b.perBot(i.baseline.Per...), i.matchers()...)
-	scope := printfScope(b.scope)
+// timeMatchers returns the format and the arguments for the matchers that select the timestamps of the alert's incident.
+func (i incidentAlert) timeMatchers(b *builder) (format, arguments string) {
+	format, arguments = subjectMatchers(b.perBot(i.baseline.Per...), i.matchers()...)
 	// The empty alternative matches if the cluster is an external label. Unlike [declareCluster], it needs no query.
-	scope.BotChannel = []string{strings.Replace(matchers, "cluster=%q", `cluster=~"\\Q%s\\E|"`, 1)}
-	return "printf `" + mustPromQL(earliest(scope, timestamp)) + "` " + arguments
+	return strings.Replace(format, "cluster=%q", `cluster=~"\\Q%s\\E|"`, 1), arguments
 }
 
 // linkStart returns a template for the start of the dashboard link's time range, which is shortly before the incident began.
 // Its trailing window is the window that [IncidentViews] has for the age of the recovery, or else of the incident.
 func (i incidentAlert) linkStart(b *builder, otherwise Duration) string {
+	scope := printfScope(b.scope)
+	start := mustPromQL(earliest(scope, collectors.IncidentStart))
+	recovery := mustPromQL(earliest(scope, collectors.IncidentRecovery))
 	// Templates cannot calculate, so the result holds one number in a label and the other in its value.
-	doublings := fmt.Sprintf("floor(log2(clamp_min((time() - (%%[2]s or %%[1]s)) / %v, 1)))", minChartWindow.seconds())
-	both := fmt.Sprintf(`count_values("from", %%[1]s - %v) * scalar(clamp_max(%v * 2 ^ %s, %v))`,
-		IncidentRange.seconds(), minChartWindow.seconds(), doublings, day.seconds())
+	doublings := fmt.Sprintf("floor(log2(clamp_min((time() - (%s or %s)) / %v, 1)))", recovery, start, minChartWindow.seconds())
+	both := fmt.Sprintf(`count_values("from", %s - %v) * scalar(clamp_max(%v * 2 ^ %s, %v))`,
+		start, IncidentRange.seconds(), minChartWindow.seconds(), doublings, day.seconds())
 	const window = `{{ humanizeDuration .Value | reReplaceAll " .*" "" }}` // turns "4h 0m 0s" into "4h"
-	start := i.timeQuery(b, collectors.IncidentStart)
-	recovery := i.timeQuery(b, collectors.IncidentRecovery)
-	return "{{ range printf `" + both + "` (" + start + ") (" + recovery + ") | query }}{{ .Labels.from }}000" +
+	matchers, arguments := i.timeMatchers(b)
+	return "{{ range printf `" + both + "` (printf `" + matchers + "` " + arguments + ") | query }}{{ .Labels.from }}000" +
 		windowParameter + window + "{{ else }}now-" + otherwise.String() + "{{ end }}"
 }
 

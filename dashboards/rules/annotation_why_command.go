@@ -45,7 +45,10 @@ func timeFlag(name string) string {
 
 // whyStart returns the start of a template block that finds the start of the alert's incident.
 func (i incidentAlert) whyStart(b *builder) string {
-	return "{{ range " + i.timeQuery(b, collectors.IncidentStart) + " | query }}"
+	matchers, arguments := i.timeMatchers(b)
+	scope := printfScope(b.scope)
+	scope.BotChannel = []string{matchers}
+	return "{{ range printf `" + mustPromQL(earliest(scope, collectors.IncidentStart)) + "` " + arguments + " | query }}"
 }
 
 // firstWindowStart is like whyStart for a rule without an incident. It finds the start of the window in which the alert became

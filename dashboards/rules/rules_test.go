@@ -165,7 +165,7 @@ func TestDefaultRuleFilesAreSmall(t *testing.T) {
 			}
 		}
 	}
-	assert.LessOrEqual(t, size, 143_000)
+	assert.LessOrEqual(t, size, 142_000)
 	assert.LessOrEqual(t, records, 15)
 	assert.LessOrEqual(t, groups, grafanaCloudGroups)
 }
