@@ -16,10 +16,11 @@ const badDayLine, thresholdLine = "ordinary bad day", "threshold"
 
 // Sentences for the descriptions of trends with a usual value.
 const (
-	anySampleNote        = " During an incident, it needs only one."
-	usualNote            = "\n\nThe dashed green line is the usual value at that time, once the exporter has learned it."
-	markerNote           = "\n\nVertical lines mark releases (purple), the start of an incident (yellow), and its likely recovery (green)."
-	badDayNote           = "\n\nThe green area is the range that chance and an ordinary bad day explain. It is wider if there are few events."
+	anySampleNote = " During an incident, it needs only one."
+	usualNote     = "\n\nThe dashed green line is the usual value at that time, once the exporter has learned it."
+	markerNote    = "\n\nVertical lines mark releases (purple), the start of an incident (yellow), and its likely recovery (green)."
+	badDayNote    = "\n\nThe green area is the range that chance and an ordinary bad day explain. It is wider if there are few " +
+		"events, except during an incident, because the exporter has then ruled out chance."
 	defaultThresholdNote = "\n\nThe alert's default threshold (dashed orange) appears only while there is no usual value, or if the " +
 		"alert fires because of that threshold."
 )
@@ -43,7 +44,9 @@ func (b *board) badDay(baseline *collectors.Baseline, minSample int) promql.Expr
 	observations := total(collectors.BaselineObservations)
 	// The range stops widening below the line's minimum sample. Otherwise it would fill the chart at night, and cover a total failure.
 	shareOfMinSample := observations.Div(promql.Number(float64(minSample))).Func("clamp_max", 1)
-	chance := promql.Number(standardErrors).Squared().Mul(total(collectors.BaselineVariance)).Mul(shareOfMinSample)
+	// During an incident, the exporter has ruled out chance with more events than one window holds.
+	weight := promql.Number(0).Mul(b.whileWorseThanUsual(baseline)).Or(shareOfMinSample)
+	chance := promql.Number(standardErrors).Squared().Mul(total(collectors.BaselineVariance)).Mul(weight)
 	margin := total(collectors.BaselineTolerance).Squared().Add(chance).Func("sqrt")
 	expected := total(collectors.BaselineExpected)
 	if lowIsBad(baseline) {
@@ -52,12 +55,27 @@ func (b *board) badDay(baseline *collectors.Baseline, minSample int) promql.Expr
 	return expected.Add(margin).Per(observations).Func("clamp_max", baseline.Scale.Worst)
 }
 
-// duringIncident has a series for each subject at the times at which it had an incident. The exporter reports an incident
-// only once it has detected it, so the start of the incident that is still open comes from the end of the time range.
+// whileWorseThanUsual has a value from the start of an incident on a KPI's bad side until the exporter reports its recovery.
+func (b *board) whileWorseThanUsual(baseline *collectors.Baseline) promql.Expr {
+	worse := collectors.Up
+	if lowIsBad(baseline) {
+		worse = collectors.Down
+	}
+	start := b.ofBaseline(collectors.IncidentStart, baseline).Is(collectors.Direction, worse)
+	recovery := b.ofBaseline(collectors.IncidentRecovery, baseline)
+	return sinceStart(start).Unless(recovery.Each().Where(">", 0)).Max()
+}
+
+// duringIncident has a series for each subject at the times at which it had an incident.
 func (b *board) duringIncident(baseline *collectors.Baseline, by ...metric.Label) promql.Expr {
-	start := b.ofBaseline(collectors.IncidentStart, baseline)
+	return sinceStart(b.ofBaseline(collectors.IncidentStart, baseline)).Max(by...)
+}
+
+// sinceStart has a series for each incident while it lasts. The exporter reports an incident only once it has detected it,
+// so the start of the incident that is still open comes from the end of the time range.
+func sinceStart(start promql.Selector) promql.Expr {
 	stillOpen := start.AtEnd().Each().Where(">", 0).Compare("<=", promql.Time())
-	return start.Each().Where(">", 0).Or(stillOpen).Max(by...)
+	return start.Each().Where(">", 0).Or(stillOpen)
 }
 
 // withUsual adds a line with a KPI's usual value, the range of an ordinary bad day, and the KPI's thresholds.

@@ -70,6 +70,49 @@ func TestBadDayWidensForSmallSamples(t *testing.T) {
 	}
 }
 
+// The chart has 13 points from 4:00 to 5:00. The incident begins at 4:15, and the exporter reports it from 4:30.
+func TestBadDayDoesNotAllowForChanceDuringAnIncident(t *testing.T) {
+	const open, ended, none = "0x53 15300x6", "0x53 15300x2 0x3", "0x60"
+	for _, k := range []struct {
+		uid, title, kpi, worse, better string
+		usual, wide, narrow            float64
+	}{
+		{"bot-handover", "Chat handover rate over time", "handover", "up", "down", 0.1, 0.15, 0.14},
+		{"bot-feedback", "Positive feedback rate over time", "negative_feedback", "up", "down", 0.1, 0.85, 0.86},
+		{"bot-satisfaction", "CSAT score over time", "csat", "down", "up", 4, 3.95, 3.96},
+	} {
+		chart := findPanel(t, allDashboards(t), k.uid, k.title)
+		for name, c := range map[string]struct {
+			bot, direction, starts, recoveries string
+			narrowFrom, narrowUntil            int
+		}{
+			"an open incident":         {"shop", k.worse, open, none, 3, 13},
+			"an incident that is over": {"shop", k.worse, ended, none, 6, 9},
+			"a recovery":               {"shop", k.worse, open, "0x57 16800x2", 3, 10},
+			"the opposite direction":   {"shop", k.better, open, none, 0, 0},
+			"another bot's incident":   {"bank", k.worse, open, none, 0, 0},
+		} {
+			t.Run(k.kpi+"/"+name, func(t *testing.T) {
+				var h promtest.History
+				for counter, perChat := range map[string]float64{"observations": 1, "expected": k.usual, "tolerance": 0.04, "variance": 0.09} {
+					h.Load(t, 5*time.Minute, fmt.Sprintf(`bot_baseline_%s_total{bot="shop",kpi=%q} 0+%fx60`, counter, k.kpi, 25*perChat))
+				}
+				subject := fmt.Sprintf("{bot=%q,kpi=%q,direction=%q} ", c.bot, k.kpi, c.direction)
+				h.Load(t, 5*time.Minute, "bot_incident_start_timestamp_seconds"+subject+c.starts)
+				h.Load(t, 5*time.Minute, "bot_incident_recovery_start_timestamp_seconds"+subject+c.recoveries)
+
+				want := slices.Repeat([]float64{k.wide}, 13)
+				for i := c.narrowFrom; i < c.narrowUntil; i++ {
+					want[i] = k.narrow
+				}
+				got := chartLines(t, chart, h, time.Hour, usualHistoryEnd, "shop")[badDayLine]
+				require.Len(t, got, len(want))
+				assert.InDeltaSlice(t, want, got, 1e-6)
+			})
+		}
+	}
+}
+
 func TestOverviewHasTheUsualValueWithoutABadDay(t *testing.T) {
 	var h promtest.History
 	loadBaseline(t, &h, `kpi="csat"`, 420, 30)

@@ -49,7 +49,11 @@ func TestQueriesAreShort(t *testing.T) {
 			require.LessOrEqual(t, len(q.Expr), 450, where)
 			return
 		}
-		if strings.HasSuffix(*q.LegendFormat, peakLine) || *q.LegendFormat == badDayLine { // these queries have four or five counters
+		if *q.LegendFormat == badDayLine { // this query has five counters, and looks for an incident and its recovery
+			require.LessOrEqual(t, len(q.Expr), 1300, where)
+			return
+		}
+		if strings.HasSuffix(*q.LegendFormat, peakLine) { // these queries have four counters
 			require.LessOrEqual(t, len(q.Expr), 2*400, where)
 			return
 		}
