@@ -77,7 +77,7 @@ func TestBadDayDoesNotAllowForChanceDuringAnIncident(t *testing.T) {
 		uid, title, kpi, worse, better string
 		usual, wide, narrow            float64
 	}{
-		{"bot-handover", "Chat handover rate over time", "handover", "up", "down", 0.1, 0.15, 0.14},
+		{"bot-chats", "Fallback rate over time", "fallback", "up", "down", 0.1, 0.15, 0.14},
 		{"bot-feedback", "Positive feedback rate over time", "negative_feedback", "up", "down", 0.1, 0.85, 0.86},
 		{"bot-satisfaction", "CSAT score over time", "csat", "down", "up", 4, 3.95, 3.96},
 	} {
