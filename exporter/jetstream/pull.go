@@ -69,12 +69,14 @@ type puller struct {
 	pending     uint64
 
 	inFlight   [maxInFlight]pullRequest
-	batchBytes int // size of the messages collected so far in the current call to next
-	credit     int // bytes that the server may still send for the requests in flight
+	batchBytes int    // size of the messages collected so far in the current call to next
+	credit     credit // how much the server may still send for the requests in flight
 	lastID     uint64
 	minBytes   int   // lower bound for a request's byte limit; raised when a message did not fit
 	err        error // sticky error that all later calls return
 }
+
+type credit struct{ messages, bytes int }
 
 // pullRequest is a request for messages that the server has not finished yet. Its ID is the last
 // token of its reply subject, so that a status message can be matched to the request. The ID 0
@@ -152,7 +154,7 @@ func (p *puller) handleMessage(m *nats.Msg, b *stream.Batch) {
 	p.lastSeq = d.streamSeq
 	p.pending = d.pending
 	p.batchBytes += m.Size()
-	p.spend(m.Size())
+	p.spend(1, m.Size())
 	if b.Messages == nil {
 		b.Messages = make([]stream.Message, 0, min(maxBatch, len(p.ch)+1))
 	}
@@ -215,7 +217,8 @@ func (p *puller) endRequest(m *nats.Msg) {
 	if err != nil {
 		return
 	}
-	left, _ := strconv.Atoi(m.Header.Get("Nats-Pending-Bytes")) // 0 if the header is missing
+	messagesLeft, _ := strconv.Atoi(m.Header.Get("Nats-Pending-Messages")) // 0 if the header is missing
+	bytesLeft, _ := strconv.Atoi(m.Header.Get("Nats-Pending-Bytes"))
 	for i := range p.inFlight {
 		r := &p.inFlight[i]
 		if r.id != id {
@@ -223,24 +226,24 @@ func (p *puller) endRequest(m *nats.Msg) {
 		}
 		// If the next message alone exceeded the request's byte limit, double the limit for later
 		// requests. Otherwise they would fail forever.
-		if left >= r.bytes && strings.HasPrefix(m.Header.Get("Description"), "Message Size") {
+		if bytesLeft >= r.bytes && strings.HasPrefix(m.Header.Get("Description"), "Message Size") {
 			p.minBytes = min(2*r.bytes, maxPullBytes)
 		}
 		*r = pullRequest{}
-		p.spend(left)
+		p.spend(messagesLeft, bytesLeft)
 	}
 }
 
-// spend subtracts from p.credit, the number of bytes that the server may still send. When the
-// credit is used up, spend treats all pull requests as ended and sends new requests. This is
-// necessary because the server sends no status message if a request's byte limit is reached
-// exactly, which is likely with messages of equal size.
-func (p *puller) spend(bytes int) {
-	p.credit -= bytes
-	if p.credit > 0 {
+// spend subtracts from p.credit. When the messages or the bytes are used up, spend treats all pull
+// requests as ended and sends new requests. This is necessary because the server sends no status
+// message if a request's byte limit is reached exactly, which is likely with messages of equal
+// size. NATS 2.9 also sends no status message when a request has received all its messages.
+func (p *puller) spend(messages, bytes int) {
+	p.credit.messages -= messages
+	p.credit.bytes -= bytes
+	if p.credit.messages > 0 && p.credit.bytes > 0 {
 		return
 	}
-	p.credit = 0
 	p.inFlight = [maxInFlight]pullRequest{}
 	p.sendRequests()
 }
@@ -248,7 +251,7 @@ func (p *puller) spend(bytes int) {
 // sendRequests sends new pull requests until maxInFlight requests are outstanding.
 func (p *puller) sendRequests() {
 	if p.inFlight == [maxInFlight]pullRequest{} {
-		p.credit = 0
+		p.credit = credit{}
 	}
 	for i := range p.inFlight {
 		if p.err != nil || p.inFlight[i].id != 0 {
@@ -274,7 +277,8 @@ func (p *puller) sendRequests() {
 			return
 		}
 		p.inFlight[i] = r
-		p.credit += r.bytes
+		p.credit.messages += batch
+		p.credit.bytes += r.bytes
 	}
 }
 

@@ -272,12 +272,39 @@ func TestPullRequestsAreRenewedAndGrowToFitAMessage(t *testing.T) {
 	end("3", "Message Size Exceeds MaxBytes", "10000000")
 	requireRequest(5, 8192, 20e6)
 
-	p.spend(30e6)
+	p.spend(0, 30e6)
 	require.EqualValues(t, 5, p.lastID, "one byte is left")
 	p.handleMessage(&nats.Msg{Reply: "$JS.ACK.EV.c.1.41.1.17.0"}, &stream.Batch{})
 	requireRequest(6, 8192, 20e6)
 	requireRequest(7, 8192, 20e6)
-	require.Equal(t, 40_000_000, p.credit)
+	require.Equal(t, credit{messages: 2 * 8192, bytes: 40e6}, p.credit)
+
+	p.handleStatus(&nats.Msg{Subject: p.inbox + ".6", Header: nats.Header{"Status": {"408"}, "Nats-Pending-Messages": {"8192"}, "Nats-Pending-Bytes": {"20000000"}}})
+	requireRequest(8, 8192, 20e6)
+	require.Equal(t, credit{messages: 2 * 8192, bytes: 40e6}, p.credit, "an expired request must return its credit")
+}
+
+// NATS 2.9 does not send the status "Batch Completed".
+func TestPullRequestsAreRenewedWithoutTheStatusBatchCompleted(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t))
+	create(t, nc)
+	const n = 100
+	publish(t, nc, 0, n)
+	r := newReader(t, nc)
+	require.NoError(t, r.open(t.Context()))
+	p := r.source.pull
+	p.batchSize = 8
+	p.sendRequests()
+	var b stream.Batch
+	for len(b.Messages) < n {
+		require.Positive(t, p.credit.messages, "no request is left after %d messages", len(b.Messages))
+		if m := <-p.ch; m.Header.Get("Description") != "Batch Completed" {
+			p.handleMessage(m, &b)
+		}
+		require.NoError(t, p.err)
+	}
+	require.EqualValues(t, n, b.Messages[n-1].Seq)
 }
 
 func TestPullerErrorsSayWhatTheServerSent(t *testing.T) {
