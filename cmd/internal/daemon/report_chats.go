@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
 	"slices"
@@ -21,8 +22,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/web/reportpage"
 )
 
-// checkChatDownloads returns an error if the flags would show chat IDs to other machines without authentication.
-func (f *reportFlags) checkChatDownloads(server *toolkit.FlagConfig) error {
+// checkChatDownloads returns an error if the flags would show chat IDs to other machines without authentication. If only a reverse
+// proxy could do that, it warns.
+func (f *reportFlags) checkChatDownloads(server *toolkit.FlagConfig, log *slog.Logger) error {
 	if !f.chatDownloads {
 		return nil
 	}
@@ -33,18 +35,30 @@ func (f *reportFlags) checkChatDownloads(server *toolkit.FlagConfig) error {
 	if err != nil {
 		return fmt.Errorf("--web.config.file: %w", err)
 	}
+	if config.authenticates() {
+		return nil
+	}
 	isPublic := slices.ContainsFunc(*server.WebListenAddresses, func(address string) bool { return !isLoopback(address) })
-	mayBePublic := isPublic || *server.WebSystemdSocket
-	if mayBePublic && !config.authenticates() {
+	if isPublic || *server.WebSystemdSocket {
 		return errors.New("--web.enable-chat-downloads requires authentication unless the exporter listens only on loopback, because " +
 			"chat IDs can identify people; add basic_auth_users to --web.config.file, or set --web.listen-address=127.0.0.1:9850")
 	}
+	log.Warn("chat downloads have no authentication, so a reverse proxy or tunnel on this host can publish chat IDs",
+		"advice", "add basic_auth_users to --web.config.file")
 	return nil
 }
 
 func isLoopback(address string) bool {
 	host, _, _ := net.SplitHostPort(address)
 	return host == "localhost" || net.ParseIP(host).IsLoopback()
+}
+
+var proxyHeaders = []string{"Forwarded", "X-Forwarded-For", "X-Real-IP", "Via"}
+
+// showsProxy reports whether a request has signs of a proxy. By default, nginx adds no header, but it sends HTTP/1.0.
+func showsProxy(r *http.Request) bool {
+	hasHeader := func(name string) bool { return len(r.Header.Values(name)) > 0 }
+	return !r.ProtoAtLeast(1, 1) || slices.ContainsFunc(proxyHeaders, hasHeader)
 }
 
 // chatDownloads implements [reportpage.ChatDownloads] by replaying the stream.
@@ -64,11 +78,13 @@ func (c chatDownloads) Allow(r *http.Request) *reportpage.Error {
 	if config, err := readWebConfig(c.webConfigFile); err == nil && config.authenticates() {
 		return nil
 	}
-	if isLoopback(r.RemoteAddr) && !web.IsUntrustedHost(r.Host, nil) {
+	if isLoopback(r.RemoteAddr) && !web.IsUntrustedHost(r.Host, nil) && !showsProxy(r) {
 		return nil
 	}
 	return &reportpage.Error{Status: http.StatusForbidden, Title: "Chat downloads require authentication",
-		Text: "Open the report at 127.0.0.1 or localhost, or add basic_auth_users to --web.config.file."}
+		Text: "Open the report at 127.0.0.1 or localhost without a proxy, or add basic_auth_users to --web.config.file. A proxy that " +
+			"authenticates users itself can then send the password in the Authorization header, as " +
+			"deploy/docs/how-to/security.md describes."}
 }
 
 func (c chatDownloads) Since(ctx context.Context) (time.Time, error) {

@@ -1,10 +1,14 @@
 package daemon
 
 import (
+	"bufio"
 	"encoding/csv"
 	"html"
 	"io"
 	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"regexp"
 	"slices"
@@ -152,11 +156,57 @@ func TestChatDownloadsNeedLoopbackOrAuthentication(t *testing.T) {
 
 func TestWithoutAuthenticationOnlyLocalRequestsGetChats(t *testing.T) {
 	downloads := chatDownloads{webConfigFile: testutil.TempFile(t, "web.yml", "basic_auth_users: {a: b}")}
-	remote := &http.Request{RemoteAddr: "192.0.2.1:1", Host: "localhost"}
-	assert.Nil(t, downloads.Allow(remote))
+	parse := func(client, text string) *http.Request {
+		r, err := http.ReadRequest(bufio.NewReader(strings.NewReader("GET /report " + text + "\n\n")))
+		require.NoError(t, err)
+		r.RemoteAddr = client
+		return r
+	}
+	const local, direct = "127.0.0.1:1", "HTTP/1.1\nHost: localhost:9850"
+	others := map[string]*http.Request{
+		"remote client":     parse("192.0.2.1:1", direct),
+		"domain name":       parse(local, "HTTP/1.1\nHost: rebound.example.com"),
+		"nginx's defaults":  parse(local, "HTTP/1.0\nHost: 127.0.0.1:9850\nConnection: close"),
+		"Forwarded":         parse(local, direct+"\nForwarded: for=192.0.2.1"),
+		"X-Forwarded-For":   parse(local, direct+"\nx-forwarded-for: 127.0.0.1"),
+		"X-Real-IP":         parse(local, direct+"\nX-Real-IP: 192.0.2.1"),
+		"Via":               parse(local, direct+"\nVia: 1.1 Caddy"),
+		"header left empty": parse(local, direct+"\nX-Forwarded-For:"),
+	}
+	for name, r := range others {
+		assert.Nil(t, downloads.Allow(r), "%s, with authentication", name)
+	}
 
 	require.NoError(t, os.WriteFile(downloads.webConfigFile, nil, 0o600))
-	assert.NotNil(t, downloads.Allow(remote))
-	assert.NotNil(t, downloads.Allow(&http.Request{RemoteAddr: "127.0.0.1:1", Host: "rebound.example.com"}))
-	assert.Nil(t, downloads.Allow(&http.Request{RemoteAddr: "[::1]:1", Host: "localhost:9850"}))
+	for name, r := range others {
+		assert.NotNil(t, downloads.Allow(r), name)
+	}
+	assert.Nil(t, downloads.Allow(parse(local, direct)))
+	assert.Nil(t, downloads.Allow(parse("[::1]:1", "HTTP/2.0\nHost: [::1]:9850")))
+}
+
+func TestProxyGetsNeitherChatsNorLinksToThem(t *testing.T) {
+	server, day := ratedChats(t)
+	address, _ := parseDaemon(t, "--nats.url="+server, "--storage.path="+t.TempDir(), enableDownloads, onLoopback).start(t)
+	target, err := url.Parse(address)
+	require.NoError(t, err)
+	proxy := httptest.NewServer(httputil.NewSingleHostReverseProxy(target))
+	defer proxy.Close()
+	page := "/report?from=" + day + "&to=" + day
+
+	for range 2 { // The second round gets cached pages.
+		assert.Regexp(t, linkToChats, get(t, address+page))
+		assert.NotContains(t, get(t, proxy.URL+page), "format=chats")
+	}
+	status, text := request(t, http.MethodGet, proxy.URL+page+"&format=chats&feedback=only_negative", "")
+	assert.Equal(t, http.StatusForbidden, status)
+	assert.Contains(t, text, "Authorization header")
+}
+
+func TestStartWarnsIfDownloadsHaveNoAuthentication(t *testing.T) {
+	const warning = "chat downloads have no authentication"
+	users := "--web.config.file=" + testutil.TempFile(t, "web.yml", "basic_auth_users: {a: b}")
+	assert.Len(t, parseDaemon(t, onLoopback, enableDownloads).logged.lines(warning), 1)
+	assert.Empty(t, parseDaemon(t, onLoopback, enableDownloads, users).logged.lines(warning))
+	assert.Empty(t, parseDaemon(t, onLoopback).logged.lines(warning))
 }

@@ -26,7 +26,8 @@ func addReportFlags(c cli.FlagSet) *reportFlags {
 	c.Flag("web.report", "Serve the KPI report at /report, and search for the causes of incidents. Both read the stream again. "+
 		"Use --no-web.report to disable them.").Default("true").BoolVar(&f.enabled)
 	c.Flag("web.enable-chat-downloads", "Let readers of /report download the chats of each feedback type, with their chat IDs. "+
-		"Requires authentication in --web.config.file, unless the exporter listens only on loopback.").BoolVar(&f.chatDownloads)
+		"Requires authentication in --web.config.file, unless the exporter listens only on loopback and has no reverse proxy.").
+		BoolVar(&f.chatDownloads)
 	f.prometheus = reportcmd.AddPrometheusFlags(c, "URL of the Prometheus server from which /report reads the KPIs, such as "+
 		"http://prometheus:9090. By default, /report reads the history that the exporter keeps under --storage.path.")
 	return f

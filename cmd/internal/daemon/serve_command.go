@@ -129,7 +129,8 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 	if err := checkListeners(*f.web.WebListenAddresses, *f.address, *f.debug); err != nil {
 		return nil, err
 	}
-	if err := f.report.checkChatDownloads(f.web); err != nil {
+	log := f.logs.NewLogger(std.Err)
+	if err := f.report.checkChatDownloads(f.web, log.Logger); err != nil {
 		return nil, err
 	}
 	if *f.tick != 0 && *f.tick < time.Second {
@@ -139,7 +140,6 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 		return nil, errors.New("--web.grafana-url must be an http:// or https:// URL with a host; it must not contain credentials, " +
 			"because the status page shows the URL")
 	}
-	log := f.logs.NewLogger(std.Err)
 	var part partition.Partition
 	read := func() (config.Config, error) {
 		cfg, err := f.settings.Config(log.WarnConfig)

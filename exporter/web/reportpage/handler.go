@@ -86,6 +86,7 @@ func (h reportHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		q.format = "csv"
 	}
+	key.hidesChats = h.cfg.Downloads != nil && h.cfg.Downloads.Allow(r) != nil
 	j := h.join(key, h.engine)
 	if j == nil {
 		w.Header().Set("Retry-After", busyRetryAfter)

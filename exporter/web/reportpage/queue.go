@@ -88,6 +88,7 @@ type reportKey struct {
 	period report.Period
 	// approximate is set for a page whose exact period would need a replay of the stream. Downloads never share such a report.
 	approximate bool
+	hidesChats  bool // the client may not download chats, so its page must not link to them
 }
 
 func newReportKey(s selection, format string, now time.Time) (reportKey, error) {

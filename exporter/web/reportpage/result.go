@@ -79,7 +79,9 @@ func (r *Reporter) makeAndRender(ctx context.Context, j *reportJob, e Engine) (r
 	}
 	made.Why = r.cfg.Why
 	made.Chats = r.cfg.Chats
-	made.DownloadsSince = r.downloadsSince(ctx)
+	if !j.key.hidesChats {
+		made.DownloadsSince = r.downloadsSince(ctx)
+	}
 	return renderReport(made, j.key.controls(e, r.cfg.Zone))
 }
 
