@@ -128,3 +128,9 @@ func (c Config) RecordChange(previous Config, seq uint64, changes string) Config
 	c.Changes = c.Changes[max(0, len(c.Changes)-maxChanges):]
 	return c
 }
+
+// HasUsedMapping reports whether c has a mapping, or has recorded the change of a mapping.
+func (c Config) HasUsedMapping() bool {
+	changesMapping := func(change string) bool { return strings.Contains(change, " "+mappingEntry+": ") }
+	return c.Mapping != nil || slices.ContainsFunc(c.Changes, changesMapping)
+}

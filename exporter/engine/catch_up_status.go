@@ -194,7 +194,7 @@ func (e *Engine) streamOpened(info stream.Info, stop context.CancelCauseFunc) {
 		e.position.Subjects = info.Filter
 	}
 	e.stopFollowing = stop
-	e.settingsPending = info.FilterChange != nil || e.nextSettings().ChangesFrom(e.active) != ""
+	e.settingsPending = info.FilterChange != nil || e.ConfiguredSettings().ChangesFrom(e.active) != ""
 	if !e.settingsSaved {
 		e.checkpointer.trigger() // a recount could not be saved before its stream was known
 	}

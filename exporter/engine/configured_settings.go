@@ -3,6 +3,16 @@ package engine
 import "github.com/bot-exporter/bot-exporter/exporter/config"
 
 // ConfiguredSettings returns the settings with which the engine counts new messages. They include the
-// defaults that it keeps from an older release. A reload does not change them, because the settings
-// that affect counting need a restart.
-func (e *Engine) ConfiguredSettings() config.Config { return e.cfg }
+// defaults that it keeps from an older release, and the checkpoint's mapping for as long as the engine
+// keeps it. A reload does not change them, because the settings that affect counting need a restart.
+// ConfiguredSettings takes no lock.
+func (e *Engine) ConfiguredSettings() config.Config {
+	cfg := e.cfg
+	if cfg.Mapping == nil {
+		cfg.Mapping = e.decoderConfig.Load().Mapping
+	}
+	return cfg
+}
+
+// HasUsedMapping reports whether the state was counted with a mapping, even if the mapping has since been dropped.
+func (e *Engine) HasUsedMapping() bool { return e.decoderConfig.Load().HasUsedMapping() }

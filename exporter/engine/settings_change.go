@@ -11,15 +11,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// nextSettings returns the settings that replace the checkpoint's settings.
-func (e *Engine) nextSettings() config.Config {
-	next := e.cfg
-	if e.keepsMapping() {
-		next.Mapping = e.active.Mapping
-	}
-	return next
-}
-
 // hasPendingSettings reports whether the checkpoint's settings or subject filter still have to be replaced.
 func (e *Engine) hasPendingSettings() bool {
 	e.mu.Lock()
@@ -35,7 +26,7 @@ func (e *Engine) hasPendingSettings() bool {
 // Replaying those messages with other settings could produce lower counters.
 func (e *Engine) applyPendingSettings() {
 	if e.status.stream.FilterChange == nil && !e.needsRecount() {
-		e.switchSettings(e.nextSettings())
+		e.switchSettings(e.ConfiguredSettings())
 		return
 	}
 	e.reopening = true

@@ -84,13 +84,13 @@ func (s *Source) inspect(ctx context.Context, at stream.Position) (Report, error
 	r := Report{Advice: advice, ClockOffset: current.clockOffset, HasClockOffset: current.hasClock}
 	s.inspectOrigins(ctx, current, at, &r)
 	all := possibleSubjects(&current.Config, s.originConfig)
-	if unmatched := unmatchedFilters(s.filter, all); len(unmatched) > 0 {
+	if unmatched := unmatchedFilters(s.wantedFilter(&current.Config), all); len(unmatched) > 0 {
 		stored := "no such subjects"
 		if len(all) > 0 {
 			stored = "only " + strings.Join(all, " ")
 		}
 		remedy := "correct --nats.subjects, or add the subjects with " + editCommand(&current.Config)
-		if !s.opts.Foreign {
+		if !s.opts.HasMapping() {
 			remedy = "correct --nats.subjects, or --nats.partition-prefix if you use partitions; " + stream.MappingAdvice
 		}
 		r.Advice = append(r.Advice, stream.Advice{Setting: stream.AdviceSubjects,
@@ -105,7 +105,7 @@ func (s *Source) inspect(ctx context.Context, at stream.Position) (Report, error
 
 // advise returns warnings about the settings of the stream and the server.
 func (s *Source) advise(info *leaderInfo) ([]stream.Advice, error) {
-	if s.opts.Foreign {
+	if s.opts.HasMapping() {
 		return adviseOnForeign(info.StreamInfo, time.Now().Add(info.clockOffset)), nil
 	}
 	advice, err := Advise(&info.Config, s.opts.MaxEventSize)

@@ -30,7 +30,8 @@ func TickSubject(subjects []string) string {
 // Tick publishes a tick at every multiple of the interval until ctx is done. A tick is an empty
 // message whose timestamp advances the exporter's clock (stream time), so that idle chats close
 // even if no events arrive. If several exporters publish the same tick, the server deduplicates it
-// within its duplicate window. Tick may run concurrently with all other methods.
+// within its duplicate window. No tick is published while a mapping is in effect. Tick may run
+// concurrently with all other methods.
 func (s *Source) Tick(ctx context.Context, every time.Duration) {
 	for {
 		next := time.Now().Truncate(every).Add(every)
@@ -75,6 +76,9 @@ func whenQuiet(ctx context.Context, interval time.Duration, lastStored func() (t
 }
 
 func (s *Source) tickOrWarn(ctx context.Context, at time.Time) {
+	if s.opts.HasMapping() { // the bots' subscribers would receive the tick
+		return
+	}
 	if !s.nc.IsConnected() { // the disconnect has already been logged
 		return
 	}

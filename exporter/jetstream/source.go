@@ -31,6 +31,10 @@ type Options struct {
 	// Foreign means that the stream holds the bots' own messages, which a mapping translates. Such a stream is configured for its owner's
 	// needs, and its subjects may carry requests.
 	Foreign bool
+	// KeepsMapping, if set, reports whether a checkpoint's mapping is in effect although Foreign is false.
+	KeepsMapping func() bool
+	// MappedSubjects are the subjects that the checkpoint's mapping has read. If they are set, Subjects is only a default.
+	MappedSubjects []string
 
 	StaleConsumer string // consumer that an earlier process may have left behind; the first Open deletes it
 	// OnCreateConsumer, if set, is called with each consumer's name before the consumer is created. The
@@ -45,6 +49,9 @@ type Options struct {
 	Logger       *slog.Logger    // nil disables logging
 	Failed       *LastError      // last error from the connection's Observer; may be nil
 }
+
+// HasMapping reports whether a mapping currently translates the stream's messages.
+func (o *Options) HasMapping() bool { return o.Foreign || o.KeepsMapping != nil && o.KeepsMapping() }
 
 // Check validates the options without contacting a server.
 func (o *Options) Check() error {
@@ -315,7 +322,7 @@ func (s *Source) describe(verified *verifiedStream) stream.Info {
 		Created:            verified.Created,
 		First:              max(verified.State.FirstSeq, 1), // the server reports 0 for a stream that has never held a message
 		Last:               verified.State.LastSeq,
-		Filter:             slices.Clone(s.filter),
+		Filter:             slices.Clone(s.wantedFilter(&verified.Config)),
 		Subjects:           slices.Clone(verified.consumerFilter),
 		Replicas:           verified.Config.Replicas,
 		LastAppliedMissing: verified.gone,

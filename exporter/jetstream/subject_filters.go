@@ -27,6 +27,20 @@ func canonical(subjects []string) []string {
 	return out
 }
 
+// wantedFilter returns the subjects that the options select in a stream. The subjects of the checkpoint's mapping replace the default
+// subjects, unless that could hide the events of a team that has moved to the default subjects.
+func (s *Source) wantedFilter(c *jetstream.StreamConfig) []string {
+	mapped := s.opts.MappedSubjects
+	if len(mapped) == 0 || covers(s.filter, c) {
+		return s.filter
+	}
+	lacksDefault := !HasSources(c) && matchesNothing(s.filter, StoredSubjects(c))
+	if lacksDefault || coversAll(mapped, s.filter) {
+		return canonical(mapped)
+	}
+	return s.filter
+}
+
 // consumerFilter returns the subject filter to set on the JetStream consumer, or nil to read the
 // whole stream. Reading the whole stream is preferred, because every gap in the sequence numbers
 // then means a lost message. It is chosen if the configured filter is expected to match all of the
@@ -73,10 +87,11 @@ func unmatchedFilters(filter, possible []string) (out []string) {
 // MatchesNothing reports whether the stream, as of the last Open or Check, cannot hold any of the subjects that the source reads.
 func (s *Source) MatchesNothing() bool {
 	current := s.latest.Load()
-	if current == nil || len(s.filter) == 0 {
-		return false
-	}
-	return len(unmatchedFilters(s.filter, possibleSubjects(&current.Config, s.originConfig))) == len(s.filter)
+	return current != nil && matchesNothing(s.wantedFilter(&current.Config), possibleSubjects(&current.Config, s.originConfig))
+}
+
+func matchesNothing(filter, possible []string) bool {
+	return len(filter) > 0 && len(unmatchedFilters(filter, possible)) == len(filter)
 }
 
 // possibleSubjects returns the subjects that the stream can hold, including subjects that it copies

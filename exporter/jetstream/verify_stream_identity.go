@@ -30,9 +30,9 @@ type verifiedStream struct {
 // chooseFilter selects the filter for reading after a position. With a mapping, the position's filter stays in effect, so that the
 // messages that a scrape has included can be replayed before a new filter applies.
 func (s *Source) chooseFilter(info *jetstream.StreamInfo, at stream.Position) *verifiedStream {
-	v := &verifiedStream{StreamInfo: info, filter: s.filter}
-	if was := canonical(at.Subjects); !at.Created.IsZero() && !sameFilter(was, s.filter, &info.Config) {
-		v.filterChange = &stream.Mismatch{Field: "subjects", Want: subjectList(was), Have: subjectList(s.filter)}
+	v := &verifiedStream{StreamInfo: info, filter: s.wantedFilter(&info.Config)}
+	if was := canonical(at.Subjects); !at.Created.IsZero() && !sameFilter(was, v.filter, &info.Config) {
+		v.filterChange = &stream.Mismatch{Field: "subjects", Want: subjectList(was), Have: subjectList(v.filter)}
 		if s.opts.Foreign {
 			v.filter = was
 		}
@@ -59,8 +59,7 @@ func (s *Source) verify(ctx context.Context, at stream.Position) (*verifiedStrea
 		return v, nil
 	}
 	if v.filterChange != nil && !s.opts.Foreign {
-		unmatched := unmatchedFilters(s.filter, possibleSubjects(&info.Config, s.originConfig))
-		v.filterChange.MatchesNothing = len(s.filter) > 0 && len(unmatched) == len(s.filter)
+		v.filterChange.MatchesNothing = matchesNothing(v.filter, possibleSubjects(&info.Config, s.originConfig))
 		return nil, v.filterChange
 	}
 	switch {

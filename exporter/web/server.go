@@ -62,7 +62,7 @@ type Options struct {
 	ConnectionFlags []string        // non-default flags that other commands need to reach the stream
 	SettingFlags    []string        // flags that make other commands count events like this exporter
 	ReportFlags     []string        // flags that make the report command read the history
-	WhyFlags        []string        // further flags for the why command
+	WhyFlags        []string        // further flags for the commands why and check
 	Receiver        *url.URL        // URL of the receiver in this process; may be nil
 	SendCommand     string          // shell command that sends a sample event to that receiver
 	TypePrefix      string          // prefix of event types; empty selects the default

@@ -149,7 +149,7 @@ func (d *statusPageData) suggestCommands(o Options) {
 	shared := slices.Concat(o.ConnectionFlags, o.SettingFlags)
 	flags := slices.Concat(from, shared, o.ReportFlags, []string{"--output=report.html"})
 	d.ReportCommand = "bot-exporter report " + strings.Join(flags, " ")
-	d.CheckCommand = strings.Join(slices.Concat([]string{"bot-exporter check --nats"}, shared), " ")
+	d.CheckCommand = strings.Join(slices.Concat([]string{"bot-exporter check --nats"}, shared, o.WhyFlags), " ")
 	d.WhyCommand = strings.Join(slices.Concat([]string{"bot-exporter why 'Containment rate'"}, shared, o.WhyFlags), " ")
 }
 

@@ -21,7 +21,7 @@ func TestSuggestedCommandsHaveTheExportersFlags(t *testing.T) {
 		d.Status.FirstMessageTime = first.UnixNano()
 		d.suggestCommands(Options{ConnectionFlags: []string{"-c"}, SettingFlags: []string{"-s"}, ReportFlags: []string{"-r"}, WhyFlags: []string{"-w"}})
 		assert.Equal(t, "bot-exporter report "+from+"-c -s -r --output=report.html", d.ReportCommand)
-		assert.Equal(t, "bot-exporter check --nats -c -s", d.CheckCommand)
+		assert.Equal(t, "bot-exporter check --nats -c -s -w", d.CheckCommand)
 		assert.Equal(t, "bot-exporter why 'Containment rate' -c -s -w", d.WhyCommand)
 	}
 }

@@ -25,7 +25,7 @@ const pollInterval = 5 * time.Second
 // Config connects a Finder to the exporter.
 type Config struct {
 	Engine *engine.Engine
-	Events input.Events // the engine's stream and settings
+	Events func() input.Events // returns the engine's stream and current settings
 	Log    *slog.Logger
 }
 

@@ -76,7 +76,15 @@ func startEngine(t testing.TB, bots *badmodel.Bots, url string) (Config, nats.Je
 	proctest.Until(t, "the engine is live", func() bool { return eng.Status().Phase == engine.PhaseLive }, nil)
 	js, err := nc.JetStream(nats.MaxWait(proctest.Timeout))
 	require.NoError(t, err)
-	return Config{Engine: eng, Events: in, Log: log}, js
+	return Config{Engine: eng, Events: func() input.Events { return in }, Log: log}, js
+}
+
+func spoilEvents(change func(*input.Events)) func(*Finder) {
+	return func(f *Finder) {
+		in := f.cfg.Events()
+		change(&in)
+		f.cfg.Events = func() input.Events { return in }
+	}
 }
 
 func inBackground(t testing.TB, run func(context.Context)) {
@@ -142,8 +150,8 @@ func TestFailedSearchIsCountedWhileCountingGoesOn(t *testing.T) {
 			runtime.GC() // empties the pools
 		}},
 		"full exporter":  {"memory_limit", func(*Finder) { debug.SetMemoryLimit(1 << 20) }},
-		"missing stream": {"error", func(f *Finder) { f.cfg.Events.Stream.Stream = "OTHER" }},
-		"panic":          {"error", func(f *Finder) { f.cfg.Events.Config.KPIs.Session.Location = nil }},
+		"missing stream": {"error", spoilEvents(func(in *input.Events) { in.Stream.Stream = "OTHER" })},
+		"panic":          {"error", spoilEvents(func(in *input.Events) { in.Config.KPIs.Session.Location = nil })},
 	}) {
 		t.Run(name, func(t *testing.T) {
 			defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))

@@ -86,7 +86,8 @@ func (f *Finder) read(ctx context.Context, i incident.Incident) (*why.Cases, err
 			cancel(errors.New("the exporter is reconnecting to the stream"))
 		}
 	})
-	in := f.cfg.Events.WithoutLog()
+	events := f.cfg.Events()
+	in := events.WithoutLog()
 	in.Budget = f.limits.sample
 	cases, err := why.ReadBot(ctx, in, question, i.Bot, i.Since, count.StreamOptions{Progress: afterBatch, MaxMessages: f.limits.messages})
 	return cases, cmp.Or(context.Cause(ctx), err)

@@ -88,6 +88,9 @@ func (f *NATSFlags) SourceOptions() (jetstream.Options, error) {
 	return o, err
 }
 
+// SubjectsAreSet reports whether the user has set --nats.subjects.
+func (f *NATSFlags) SubjectsAreSet() bool { return f.subjectsAreSet() }
+
 // SourceOptionsFor is like SourceOptions, for a command that can read the stream with a mapping.
 func (f *NATSFlags) SourceOptionsFor(cfg config.Config) (jetstream.Options, error) {
 	o, err := f.SourceOptions()

@@ -23,8 +23,11 @@ const (
 // access to them, to show that credentials are needed.
 func ConnectionFlags(conn jetstream.Config, source jetstream.Options) (flags []string) {
 	impliedSubjects := defaultSubjects
-	if source.Foreign {
+	if source.HasMapping() {
 		impliedSubjects = ""
+	}
+	if len(source.MappedSubjects) > 0 {
+		source.Subjects = source.MappedSubjects
 	}
 	for _, f := range []struct{ name, value, defaultValue string }{
 		{"nats.url", strings.Join(conn.URLs, ","), DefaultServer},

@@ -14,8 +14,10 @@ func (d *daemon) startCauseSearch(ctx context.Context, background *tasks, eng *e
 		return
 	}
 	stream := d.newStreamReader(eng)
-	events := input.Events{Config: eng.ConfiguredSettings(), NATS: stream.nats, Stream: stream.source}
-	events.NATS.Name = "bot-exporter causes"
+	stream.nats.Name = "bot-exporter causes"
+	events := func() input.Events {
+		return input.Events{Config: eng.ConfiguredSettings(), NATS: stream.nats, Stream: stream.options()}
+	}
 	finder := causes.New(causes.Config{Engine: eng, Events: events, Log: d.log.Logger})
 	eng.Registry().MustRegister(finder)
 	d.finder = finder

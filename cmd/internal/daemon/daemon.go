@@ -56,6 +56,8 @@ type daemon struct {
 	listener      net.Listener // listener for the web server; if nil, webFlags gives the addresses
 	debugAddress  string       // address of the pprof server; empty disables it
 	noServerHint  sync.Once    // logs the hint about a missing NATS server only once
+
+	subjectsAreSet bool // whether the user has set --nats.subjects
 }
 
 // tasks is a group of background goroutines that can stop the daemon.
@@ -103,6 +105,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	}
 	defer cli.JoinError(&err, store.Close)
 	currentEngine.Store(eng)
+	d.resolveMapping(eng)
 
 	if d.embedded != nil {
 		if err := d.startBroker(ctx, eng); err != nil {

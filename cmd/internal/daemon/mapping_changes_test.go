@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"crypto/rand"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -39,8 +40,8 @@ func startTeam(t *testing.T) *team {
 	return tm
 }
 
-func (tm *team) withStream() *team {
-	_, err := tm.js.AddStream(&nats.StreamConfig{Name: "TEAM", Subjects: []string{"a.>", "b.>", "c.>"}})
+func (tm *team) withStream(moreSubjects ...string) *team {
+	_, err := tm.js.AddStream(&nats.StreamConfig{Name: "TEAM", Subjects: append(moreSubjects, "a.>", "b.>", "c.>")})
 	require.NoError(tm.t, err)
 	return tm
 }
@@ -51,6 +52,12 @@ func (tm *team) publish() {
 		_, err := tm.js.Publish(subject, []byte("{}"))
 		require.NoError(tm.t, err)
 	}
+}
+
+// publishEvent publishes a message of bot a in the exporter's own format.
+func (tm *team) publishEvent(subject string) {
+	_, err := tm.js.Publish(subject, []byte(commandtest.EventLine(time.Now(), "/"+rand.Text()+" a web 2", "message.user", "")))
+	require.NoError(tm.t, err)
 }
 
 func (tm *team) daemon(flags string) testDaemon {
@@ -170,7 +177,7 @@ func TestStartWithoutTheMappingLosesNothing(t *testing.T) {
 	tm.count("")
 	tm.publish()
 
-	d := tm.daemon("--on-stream-mismatch=rebase") // reads the default subjects
+	d := tm.daemon("--on-stream-mismatch=reset --nats.subjects=bot.events.>")
 	d.listener = listenLocally(t)
 	stop := inBackground(t, d.run)
 	d.logged.find(t, "phase=mismatch.*--mapping.file")
@@ -187,8 +194,7 @@ func TestStatusPageWarnsIfSomeBotsStillNeedTheMapping(t *testing.T) {
 	tm := startTeam(t).withStream()
 	tm.publish()
 	tm.count("")
-	_, err := tm.js.Publish("a.turn", []byte(commandtest.EventLine(time.Now(), "/a a web 2", "message.user", "")))
-	require.NoError(t, err)
+	tm.publishEvent("a.turn")
 
 	d := tm.daemon("--nats.subjects=>")
 	address, stop := d.start(t)

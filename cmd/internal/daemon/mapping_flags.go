@@ -5,22 +5,34 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// adaptToMapping changes a daemon whose stream holds the bots' own messages, so that it publishes nothing to the bots' subjects. An
-// error means that a flag cannot be combined with a mapping.
+// resolveMapping completes d.source with the checkpoint's mapping and subjects, in case the flags name no mapping. The engine's
+// source, the ticks, the advice and the other readers all derive from d.source.
+func (d *daemon) resolveMapping(eng *engine.Engine) {
+	if d.source.Foreign || !eng.HasUsedMapping() {
+		return
+	}
+	d.source.KeepsMapping = func() bool { return eng.ConfiguredSettings().Mapping != nil }
+	at := eng.Position()
+	if d.subjectsAreSet || at.Stream != d.source.Stream {
+		return
+	}
+	d.source.MappedSubjects = at.Subjects
+	if len(at.Subjects) == 0 {
+		d.source.MappedSubjects = []string{">"}
+	}
+}
+
+// adaptToMapping changes a daemon that has --mapping.file. An error means that a flag cannot be combined with a mapping.
 func (f *serveFlags) adaptToMapping(d *daemon) error {
 	if *f.enableReceiver {
 		return errors.New("--receive cannot be combined with --mapping.file, because the receiver publishes events that need no " +
 			"mapping; run a second exporter for them")
 	}
-	if d.tick > 0 {
-		d.log.Warn("--nats.tick is ignored with --mapping.file, because your bots' subscribers would receive the ticks")
-	}
-	d.tick = 0
-	d.quietTick = 0
 	switch subjects := d.source.Subjects; {
 	case d.source.Create == nil:
 	case len(subjects) == 0 && *f.embedded:

@@ -171,6 +171,7 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 		webOptions: web.Options{ReloadHosts: *f.reloadHosts, Grafana: *f.grafana},
 		httpReload: *f.lifecycle, webFlags: f.web, debugAddress: *f.debug, report: *f.report,
 	}
+	d.subjectsAreSet = f.broker.SubjectsAreSet()
 	d.maxAge = *f.maxAge
 	d.webOptions.SettingFlags = f.settings.SuggestedFlags(cfg)
 	d.webOptions.TypePrefix = cfg.Events.TypePrefix

@@ -35,7 +35,11 @@ func removeStreamCommand(source jetstream.Options) string {
 
 func (d *daemon) warnAboutSharedTickSubject() {
 	subject := jetstream.TickSubject(d.source.Subjects)
-	if d.tick > 0 && d.mayShare(subject) {
+	switch {
+	case d.tick == 0:
+	case d.source.HasMapping():
+		d.log.Warn("--nats.tick is ignored with a mapping, because your bots' subscribers would receive the ticks")
+	case d.mayShare(subject):
 		d.log.Warn("publishing ticks to a subject that other applications may use; if they cannot skip empty messages, remove --nats.tick",
 			"subject", subject, "advice", stream.MappingAdvice)
 	}

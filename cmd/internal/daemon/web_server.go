@@ -35,6 +35,9 @@ func (d *daemon) configurePages(eng *engine.Engine, store engine.Store) (fill *h
 	o.Windows = d.cfg.KPIs.Session.Windows
 	o.ReportFlags = cli.StoragePathFlag(d.storagePath)
 	o.WhyFlags = cli.LegacySettingFlags(d.storagePath)
+	if eng.Status().KeepsMapping {
+		o.WhyFlags = cli.StoragePathFlag(d.storagePath)
+	}
 	o.Zone = eng.ConfiguredSettings().KPIs.Session.Location
 	if d.httpReload {
 		o.Reload = func() (string, error) { return d.reloadConfig(eng) }

@@ -1,0 +1,129 @@
+package daemon
+
+import (
+	"context"
+	"html"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+)
+
+func TestEveryReaderUsesTheKeptMappingAndItsSubjects(t *testing.T) {
+	const program = `{bot: $subject[0], channel: "web", chat: "chat-\($subject[0])", user: 1} + ` +
+		`({type: "message.user"}, {type: "feedback.given", message: 1, rating: "negative"}, {type: "chat.ended"})`
+	for name, c := range testutil.SampleMap(1, map[string]struct {
+		before, after string
+		chats         int
+	}{
+		"whole stream":       {"", "--on-stream-mismatch=reset", 3},
+		"unchanged subjects": {"--nats.subjects=a.>", "--nats.subjects=a.>", 1},
+		"forgotten subjects": {"--nats.subjects=a.>", "--on-stream-mismatch=reset", 1},
+	}) {
+		t.Run(name, func(t *testing.T) {
+			tm := startTeam(t).withStream()
+			tm.mapping = "--mapping.file=" + testutil.TempFile(t, "bots.jq", program)
+			tm.publish()
+			tm.count(c.before)
+
+			d := tm.daemon(strings.Join([]string{c.after, enableDownloads, onLoopback}, " "))
+			address, _ := d.start(t)
+			download := get(t, address+"/report?format=chats&from=1h&feedback=only_negative")
+			assert.Equal(t, c.chats, strings.Count(download, "chat-"), download)
+			assert.NotContains(t, get(t, address+"/metrics"), "bot_exporter_stream_advice{", "the team's stream needs no deny_delete")
+			assert.Regexp(t, `bot-exporter why [^<]* --storage.path=`, html.UnescapeString(get(t, address)))
+		})
+	}
+}
+
+func TestTicksAndAdviceWaitUntilTheKeptMappingIsDropped(t *testing.T) {
+	tm := startTeam(t).withStream()
+	tm.publish()
+	tm.count("--nats.subjects=a.>")
+	d := tm.daemon("--nats.subjects=a.> --nats.tick=1h")
+	eng, _ := d.newEngine(t)
+	d.resolveMapping(eng)
+	d.runEngine(t, eng, testStream{nc: tm.nc})
+	d.source.Report = d.reportFunc(eng)
+	source, err := jetstream.NewSource(tm.nc, d.source)
+	require.NoError(t, err)
+	// observe lets the source check the stream and have one chance to publish a tick.
+	observe := func() (ticks uint64, advice int) {
+		before := streamInfo(t, tm.js, "TEAM").State.Msgs
+		_, err := source.Check(t.Context(), eng.Position())
+		require.NoError(t, err)
+		tickOnce(t, source)
+		return streamInfo(t, tm.js, "TEAM").State.Msgs - before, len(eng.Status().Advice)
+	}
+
+	ticks, advice := observe()
+	assert.Zero(t, ticks)
+	assert.Zero(t, advice)
+	assert.True(t, d.newStreamReader(eng).options().Foreign)
+
+	tm.publishEvent("a.turn")
+	proctest.Until(t, "the mapping is dropped", func() bool { return !eng.Status().HasMapping }, d.logged.String)
+	ticks, advice = observe()
+	assert.EqualValues(t, 1, ticks)
+	assert.Positive(t, advice)
+	assert.False(t, d.newStreamReader(eng).options().Foreign)
+	assert.Nil(t, eng.ConfiguredSettings().Mapping)
+}
+
+// tickOnce tells a source exactly once that its stream is quiet.
+func tickOnce(t *testing.T, source *jetstream.Source) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	calls := 0
+	source.TickWhenQuiet(ctx, time.Millisecond, func() (time.Time, bool) {
+		calls++
+		if calls > 1 {
+			cancel()
+		}
+		return time.Unix(0, 0), calls == 1
+	})
+}
+
+func TestTeamThatHasMovedToTheExportersFormatIsCounted(t *testing.T) {
+	const ownSubject = "bot.events.a.web"
+	for name, c := range testutil.SampleMap(2, map[string]struct {
+		before, after, subject string
+		hasOwnSubjects         bool
+		recreatesStream        bool
+	}{
+		"same subjects":          {before: "--nats.subjects=a.>", after: "--nats.subjects=a.>", subject: "a.turn"},
+		"no subjects in flags":   {subject: "a.turn"},
+		"subjects removed":       {before: "--nats.subjects=a.>", subject: "a.turn"},
+		"default subjects":       {subject: ownSubject, hasOwnSubjects: true},
+		"other subjects, rebase": {before: "--nats.subjects=a.>", after: "--on-stream-mismatch=rebase", subject: ownSubject, hasOwnSubjects: true},
+		"new stream, rebase":     {before: "--nats.subjects=a.>", after: "--on-stream-mismatch=rebase", subject: ownSubject, recreatesStream: true},
+	}) {
+		t.Run(name, func(t *testing.T) {
+			tm := startTeam(t)
+			if c.hasOwnSubjects {
+				tm.withStream("bot.events.>")
+			} else {
+				tm.withStream()
+			}
+			tm.publish()
+			tm.count(c.before)
+			if c.recreatesStream {
+				require.NoError(t, tm.js.DeleteStream("TEAM"))
+				_, err := tm.js.AddStream(&nats.StreamConfig{Name: "TEAM", Subjects: []string{"bot.events.>"}})
+				require.NoError(t, err)
+			}
+			tm.mapping = ""
+			tm.publishEvent(c.subject)
+			require.EqualValues(t, 2, tm.count(c.after)[0])
+			tm.publishEvent(c.subject)
+			require.EqualValues(t, 3, tm.count(c.after)[0], "after another restart")
+		})
+	}
+}
