@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -60,34 +58,4 @@ func (s *Source) ensure(ctx context.Context) error {
 			"stream", settings.Name, "domain", domain)
 	}
 	return nil
-}
-
-// foreignDescription identifies the streams that the exporter has created for a mapping, so it must never change.
-const foreignDescription = "copies of the bots' messages, for the bot exporter"
-
-// addSubjects adds newly configured subjects to a stream that the exporter has created for a mapping, and reports whether it did.
-// It leaves a subject alone that an administrator has narrowed in the stream.
-func (s *Source) addSubjects(ctx context.Context, c jetstream.StreamConfig, at stream.Position) bool {
-	if !s.opts.Foreign || s.opts.Create == nil || c.Description != foreignDescription {
-		return false
-	}
-	added := unmatchedFilters(s.filter, possibleSubjects(&c, s.originConfig))
-	for _, subject := range s.filter {
-		if !matches(at.Subjects, subject) {
-			added = append(added, subject)
-		}
-	}
-	if coversAll(c.Subjects, added) {
-		return false
-	}
-	c.Subjects = canonical(slices.Concat(c.Subjects, added))
-	ctx, cancel := context.WithTimeout(ctx, s.timing.request)
-	defer cancel()
-	if _, err := s.js.UpdateStream(ctx, c); err != nil {
-		s.opts.Logger.Warn("failed to add subjects to the stream", "err", err,
-			"advice", fmt.Sprintf("run %s --subjects='%s'", editCommand(&c), strings.Join(c.Subjects, ",")))
-		return false
-	}
-	s.opts.Logger.Info("added subjects to the stream", "stream", c.Name, "subjects", c.Subjects)
-	return true
 }

@@ -83,24 +83,34 @@ func (s *Source) inspect(ctx context.Context, at stream.Position) (Report, error
 	}
 	r := Report{Advice: advice, ClockOffset: current.clockOffset, HasClockOffset: current.hasClock}
 	s.inspectOrigins(ctx, current, at, &r)
-	all := possibleSubjects(&current.Config, s.originConfig)
-	if unmatched := unmatchedFilters(s.wantedFilter(&current.Config), all); len(unmatched) > 0 {
-		stored := "no such subjects"
-		if len(all) > 0 {
-			stored = "only " + strings.Join(all, " ")
-		}
-		remedy := "correct --nats.subjects, or add the subjects with " + editCommand(&current.Config)
-		if !s.opts.HasMapping() {
-			remedy = "correct --nats.subjects, or --nats.partition-prefix if you use partitions; " + stream.MappingAdvice
-		}
-		r.Advice = append(r.Advice, stream.Advice{Setting: stream.AdviceSubjects,
-			Reason: fmt.Sprintf("no events can arrive on %s because the stream stores %s; %s", strings.Join(unmatched, " "), stored, remedy)})
-	}
+	r.Advice = append(r.Advice, s.adviseOnSubjects(&current.Config)...)
 	if before := s.config; before != nil {
 		r.Edits = Edits(before, &current.Config)
 	}
 	s.config = &current.Config
 	return r, nil
+}
+
+// adviseOnSubjects returns a warning if the stream's subjects do not fit the configured subjects.
+func (s *Source) adviseOnSubjects(c *jetstream.StreamConfig) []stream.Advice {
+	all := possibleSubjects(c, s.originConfig)
+	if s.opts.HasMapping() && c.Description == foreignDescription && slices.Equal(all, c.Subjects) {
+		return s.adviseOnCreatedSubjects(c)
+	}
+	unmatched := unmatchedFilters(s.wantedFilter(c), all)
+	if len(unmatched) == 0 {
+		return nil
+	}
+	stored := "no such subjects"
+	if len(all) > 0 {
+		stored = "only " + strings.Join(all, " ")
+	}
+	remedy := "correct --nats.subjects, or add the subjects with " + editCommand(c)
+	if !s.opts.HasMapping() {
+		remedy = "correct --nats.subjects, or --nats.partition-prefix if you use partitions; " + stream.MappingAdvice
+	}
+	reason := fmt.Sprintf("no events can arrive on %s because the stream stores %s; %s", strings.Join(unmatched, " "), stored, remedy)
+	return []stream.Advice{{Setting: stream.AdviceSubjects, Reason: reason}}
 }
 
 // advise returns warnings about the settings of the stream and the server.

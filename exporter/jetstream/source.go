@@ -41,6 +41,11 @@ type Options struct {
 	// caller should save the name and pass it as StaleConsumer after a restart.
 	OnCreateConsumer func(string)
 
+	// AppliedSubjects are the Subjects that an earlier process has applied to a stream that it had created for a mapping.
+	// OnSubjectsApplied, if set, is called with their next value.
+	AppliedSubjects   []string
+	OnSubjectsApplied func([]string)
+
 	Create       *StreamSettings // settings for creating a missing stream; nil disables creation
 	OnCreate     func()          // if set, is called after the Source has created the stream
 	MaxEventSize int             // maximum event size in bytes, for creating and inspecting the stream
@@ -149,10 +154,7 @@ func (s *Source) open(ctx context.Context, at stream.Position) (info stream.Info
 	if err := waitConnected(ctx, s.nc, s.timing.request, s.opts.Failed); err != nil {
 		return stream.Info{}, err
 	}
-	verified, err := s.verify(ctx, at)
-	if err == nil && s.addSubjects(ctx, verified.Config, at) {
-		verified, err = s.verify(ctx, at)
-	}
+	verified, err := s.verifyAndAddSubjects(ctx, at)
 	if errors.Is(err, stream.ErrNoStream) && at.Created.IsZero() && s.opts.Create == nil {
 		err = fmt.Errorf("%w; %s", err, missingStreamAdvice(&s.opts))
 	}
@@ -166,6 +168,14 @@ func (s *Source) open(ctx context.Context, at stream.Position) (info stream.Info
 		return stream.Info{}, err
 	}
 	return s.startReading(ctx, verified, at)
+}
+
+func (s *Source) verifyAndAddSubjects(ctx context.Context, at stream.Position) (*verifiedStream, error) {
+	verified, err := s.verify(ctx, at)
+	if err == nil && s.addSubjects(ctx, verified.Config) {
+		return s.verify(ctx, at)
+	}
+	return verified, err
 }
 
 // startReading creates a consumer on the verified stream.
@@ -237,7 +247,7 @@ func (s *Source) check(ctx context.Context, at stream.Position) (stream.Info, er
 	if err := waitConnected(ctx, s.nc, s.timing.request, s.opts.Failed); err != nil {
 		return stream.Info{}, err
 	}
-	verified, err := s.verify(ctx, at)
+	verified, err := s.verifyAndAddSubjects(ctx, at)
 	if err != nil {
 		return stream.Info{}, err
 	}
@@ -327,7 +337,7 @@ func (s *Source) describe(verified *verifiedStream) stream.Info {
 		Replicas:           verified.Config.Replicas,
 		LastAppliedMissing: verified.gone,
 	}
-	if s.opts.Foreign {
+	if s.opts.HasMapping() {
 		info.FilterChange = verified.filterChange
 		if len(info.Subjects) == 0 {
 			info.Deleted = uint64(verified.State.NumDeleted)

@@ -201,6 +201,7 @@ func (s StreamSettings) Config() jetstream.StreamConfig {
 	}
 	if s.Foreign {
 		c.Description = cmp.Or(s.Description, foreignDescription)
+		c.Metadata = withSubjects(s.Metadata, canonical(s.Subjects))
 		c.NoAck = true // A requester would take the acknowledgment for the bot's response.
 		c.AllowAtomicPublish = false
 		c.MaxMsgSize = -1 // The messages contain text, which their owner must also be able to delete.

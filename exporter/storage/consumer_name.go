@@ -2,8 +2,6 @@ package storage
 
 import (
 	"fmt"
-	"io"
-	"path/filepath"
 	"strings"
 )
 
@@ -15,12 +13,7 @@ const (
 // Consumer returns the name last saved by SaveConsumer, or "" if it cannot be read. An unreadable
 // name is harmless, because the broker eventually deletes abandoned consumers.
 func (s *Store) Consumer() string {
-	f, err := s.cfg.FS.Open(filepath.Join(s.cfg.Dir, consumerName))
-	if err != nil {
-		return ""
-	}
-	defer func() { _ = f.Close() }()
-	b, err := io.ReadAll(io.NewSectionReader(f, 0, maxConsumerNameSize))
+	b, err := s.readFile(consumerName, maxConsumerNameSize)
 	if err != nil {
 		return ""
 	}
@@ -34,18 +27,7 @@ func (s *Store) Consumer() string {
 // SaveConsumer saves the name of the NATS consumer, so that the next process can delete the
 // consumer if this process is killed. It may run concurrently with Save.
 func (s *Store) SaveConsumer(name string) error {
-	if err := s.checkLock(); err != nil {
-		return fmt.Errorf("save NATS consumer name: %w", err)
-	}
-	path := filepath.Join(s.cfg.Dir, consumerName)
-	// Remove any temporary file that a killed process left behind. If that fails, writeAtomically
-	// reports an error.
-	_ = remove(s.cfg.FS, []string{path + tempSuffix})
-	_, err := writeAtomically(s.cfg.FS, s.cfg.Dir, path, func(w io.Writer) error {
-		_, err := io.WriteString(w, name+"\n")
-		return err
-	})
-	if err != nil {
+	if err := s.writeFile(consumerName, []byte(name+"\n")); err != nil {
 		return fmt.Errorf("save NATS consumer name: %w", err)
 	}
 	return nil

@@ -9,6 +9,7 @@
 //   - The pseudonymization key (pseudonymization_key.go), which is created once and replaced only on request.
 //   - The name of the NATS consumer (consumer_name.go), so that the next process can delete a consumer that a killed process left
 //     behind.
+//   - The flags that have configured the stream (stream_flags.go), so that the next process can tell which flags have changed.
 //
 // The hard invariant is that a Store never returns damaged data, so every byte of a checkpoint is covered by a checksum. The package
 // must not interpret the sections of a checkpoint or decide whether a checkpoint matches the stream or the configuration. It must not

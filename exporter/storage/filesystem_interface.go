@@ -1,6 +1,9 @@
 package storage
 
-import "io"
+import (
+	"io"
+	"path/filepath"
+)
 
 // FS is the file system interface that a Store uses, which allows tests to inject faults. All names
 // are paths, and errors include the operation and the path.
@@ -100,4 +103,30 @@ func remove(fsys FS, paths []string) (left []string) {
 		}
 	}
 	return left
+}
+
+// readFile reads at most maxSize bytes of a file in the store's directory.
+func (s *Store) readFile(name string, maxSize int64) ([]byte, error) {
+	f, err := s.cfg.FS.Open(filepath.Join(s.cfg.Dir, name))
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = f.Close() }()
+	return io.ReadAll(io.NewSectionReader(f, 0, maxSize))
+}
+
+// writeFile atomically replaces a file in the store's directory.
+func (s *Store) writeFile(name string, content []byte) error {
+	if err := s.checkLock(); err != nil {
+		return err
+	}
+	path := filepath.Join(s.cfg.Dir, name)
+	// Remove any temporary file that a killed process left behind. If that fails, writeAtomically
+	// reports an error.
+	_ = remove(s.cfg.FS, []string{path + tempSuffix})
+	_, err := writeAtomically(s.cfg.FS, s.cfg.Dir, path, func(w io.Writer) error {
+		_, err := w.Write(content)
+		return err
+	})
+	return err
 }

@@ -16,7 +16,7 @@ func (d *daemon) startCauseSearch(ctx context.Context, background *tasks, eng *e
 	stream := d.newStreamReader(eng)
 	stream.nats.Name = "bot-exporter causes"
 	events := func() input.Events {
-		return input.Events{Config: eng.ConfiguredSettings(), NATS: stream.nats, Stream: stream.options()}
+		return input.Events{Config: eng.ConfiguredSettings(), NATS: stream.nats, Stream: stream.source}
 	}
 	finder := causes.New(causes.Config{Engine: eng, Events: events, Log: d.log.Logger})
 	eng.Registry().MustRegister(finder)

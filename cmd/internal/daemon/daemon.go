@@ -46,8 +46,9 @@ type daemon struct {
 	quietTick     time.Duration // without --nats.tick, how long the stream must be quiet before a tick; 0 disables these ticks
 	maxAge        time.Duration // value of --nats.create-max-age; 0 if the flag is not set
 	limits        []streamLimit // the limits on the stream that flags have set
-	receiver      *receiver     // HTTP receiver that publishes to the embedded server; may be nil
-	subjectPrefix string        // prefix of the subjects that the receiver publishes to
+	savedFlags    *savedFlags
+	receiver      *receiver // HTTP receiver that publishes to the embedded server; may be nil
+	subjectPrefix string    // prefix of the subjects that the receiver publishes to
 	webOptions    web.Options
 	report        reportFlags
 	reporter      *reportpage.Reporter // nil if /report is disabled
@@ -106,6 +107,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	defer cli.JoinError(&err, store.Close)
 	currentEngine.Store(eng)
 	d.resolveMapping(eng)
+	d.savedFlags = d.loadSavedFlags(store, eng.Position())
 
 	if d.embedded != nil {
 		if err := d.startBroker(ctx, eng); err != nil {

@@ -54,6 +54,7 @@ func TestTicksAndAdviceWaitUntilTheKeptMappingIsDropped(t *testing.T) {
 	d.source.Report = d.reportFunc(eng)
 	source, err := jetstream.NewSource(tm.nc, d.source)
 	require.NoError(t, err)
+	reader := d.newStreamReader(eng)
 	// observe lets the source check the stream and have one chance to publish a tick.
 	observe := func() (ticks uint64, advice int) {
 		before := streamInfo(t, tm.js, "TEAM").State.Msgs
@@ -66,14 +67,14 @@ func TestTicksAndAdviceWaitUntilTheKeptMappingIsDropped(t *testing.T) {
 	ticks, advice := observe()
 	assert.Zero(t, ticks)
 	assert.Zero(t, advice)
-	assert.True(t, d.newStreamReader(eng).options().Foreign)
+	assert.True(t, reader.source.HasMapping())
 
 	tm.publishEvent("a.turn")
 	proctest.Until(t, "the mapping is dropped", func() bool { return !eng.Status().HasMapping }, d.logged.String)
 	ticks, advice = observe()
 	assert.EqualValues(t, 1, ticks)
 	assert.Positive(t, advice)
-	assert.False(t, d.newStreamReader(eng).options().Foreign)
+	assert.False(t, reader.source.HasMapping())
 	assert.Nil(t, eng.ConfiguredSettings().Mapping)
 }
 

@@ -30,29 +30,30 @@ type streamReader struct {
 }
 
 func (d *daemon) newStreamReader(eng *engine.Engine) *streamReader {
-	s := &streamReader{engine: eng, nats: d.nats, source: d.source, maxMessages: maxReportMessages}
+	// Copy only what identifies the server, the stream and its mapping. The other callbacks belong to the engine's
+	// connection and consumer, and a report must never create the stream.
+	s := &streamReader{
+		engine: eng, nats: d.nats, maxMessages: maxReportMessages,
+		source: jetstream.Options{
+			API: d.source.API, Stream: d.source.Stream, Subjects: d.source.Subjects,
+			Foreign: d.source.Foreign, KeepsMapping: d.source.KeepsMapping, MappedSubjects: d.source.MappedSubjects,
+		},
+	}
 	s.nats.Name = "bot-exporter /report"
 	s.nats.Logger = nil
 	s.nats.Observer = jetstream.Observer{}
 	return s
 }
 
-// options returns only what identifies the stream and its messages. The callbacks belong to the engine's consumer, and a report must
-// never create or change the stream.
-func (s *streamReader) options() jetstream.Options {
-	o := &s.source
-	return jetstream.Options{API: o.API, Stream: o.Stream, Subjects: o.Subjects, MappedSubjects: o.MappedSubjects, Foreign: o.HasMapping()}
-}
-
 func (s *streamReader) extent(ctx context.Context) (stream.Extent, error) {
-	return reportcmd.StreamExtent(ctx, s.nats, s.options())
+	return reportcmd.StreamExtent(ctx, s.nats, s.source)
 }
 
 // events returns the stream as a source that leaves time and memory for the engine. It calls cancel if memory runs
 // short. o.Progress must be set.
 func (s *streamReader) events(cancel context.CancelCauseFunc, period report.Period, o count.StreamOptions) *report.Events {
 	o.Progress = throttle.Progress(s.engine, cancel, o.Progress)
-	return reportcmd.StreamSource(s.engine.ConfiguredSettings(), s.nats, s.options(), period, o)
+	return reportcmd.StreamSource(s.engine.ConfiguredSettings(), s.nats, s.source, period, o)
 }
 
 // replay calculates a report from all events in the stream.

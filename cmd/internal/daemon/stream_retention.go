@@ -20,10 +20,12 @@ import (
 
 const (
 	maxAgeHelp = "The default is 22d with --nats.embedded, which is enough for the weekly report, and 7d otherwise. With " +
-		"--nats.embedded, setting this flag also changes an existing stream, and a shorter time removes the older events from the stream."
+		"--nats.embedded, setting this flag also changes an existing stream, and a shorter time removes the older events from the stream. " +
+		"With a mapping, only a changed value does so."
 	maxBytesHelp = "Maximum size of a stream that this command creates, such as 10GB. When the stream is full, NATS discards the oldest " +
 		"messages. 0 means no limit. NATS accounts with max_bytes_required need a limit. With --nats.embedded, setting this flag also " +
-		"changes an existing stream, but a limit below the stream's current size applies only when the storage is nearly full."
+		"changes an existing stream, but a limit below the stream's current size applies only when the storage is nearly full. " +
+		"With a mapping, only a changed value applies."
 )
 
 // The time between attempts to change a limit grows, because each attempt may write a checkpoint.
@@ -36,6 +38,7 @@ const (
 type streamLimit struct {
 	name, flag string // for log messages
 	wanted     string
+	value      int64 // the flag's exact value
 	maxBytes   int64 // 0 unless the limit restricts the size
 
 	// current returns the stream's value of the limit, and whether it differs from the flag.
@@ -46,7 +49,7 @@ type streamLimit struct {
 
 func maxAgeLimit(maxAge time.Duration) streamLimit {
 	return streamLimit{
-		name: "retention", flag: "--nats.create-max-age", wanted: model.Duration(maxAge).String(),
+		name: "retention", flag: "--nats.create-max-age", wanted: model.Duration(maxAge).String(), value: int64(maxAge),
 		current: func(r jetstream.Retention) (string, bool) {
 			return model.Duration(r.MaxAge()).String(), r.MaxAge() != maxAge
 		},
@@ -65,7 +68,7 @@ func maxBytesLimit(streamName string, maxBytes int64) streamLimit {
 		return formatSize(n)
 	}
 	return streamLimit{
-		name: "size limit", flag: "--nats.create-max-bytes", wanted: format(maxBytes), maxBytes: maxBytes,
+		name: "size limit", flag: "--nats.create-max-bytes", wanted: format(maxBytes), value: maxBytes, maxBytes: maxBytes,
 		current: func(r jetstream.Retention) (string, bool) { return format(r.MaxBytes()), r.MaxBytes() != maxBytes },
 		set: func(ctx context.Context, r jetstream.Retention, saved stream.Position) error {
 			return r.SetMaxBytes(ctx, maxBytes, saved)
@@ -106,6 +109,7 @@ type limitChanger struct {
 	broker  *embedded.Server
 	usage   func() embedded.Usage
 	log     *slog.Logger
+	flags   *savedFlags
 	pending []streamLimit     // the limits that have not been applied yet
 	lastErr map[string]string // by flag, so that a repeated failure is logged only once
 	unsaved bool              // whether a pending limit waits for a newer checkpoint
@@ -113,7 +117,8 @@ type limitChanger struct {
 
 func (d *daemon) newLimitChanger(nc *nats.Conn, broker *embedded.Server) *limitChanger {
 	return &limitChanger{
-		nc: nc, source: d.source, broker: broker, usage: broker.Usage, log: d.log.Logger, pending: d.limits, lastErr: map[string]string{},
+		nc: nc, source: d.source, broker: broker, usage: broker.Usage, log: d.log.Logger,
+		flags: d.savedFlags, pending: d.limits, lastErr: map[string]string{},
 	}
 }
 
@@ -125,6 +130,9 @@ func (c *limitChanger) apply(ctx context.Context, saved stream.Position) {
 	c.unsaved = false
 	for _, l := range limits {
 		err := c.change(ctx, l, saved)
+		if err == nil {
+			c.flags.setLimit(l)
+		}
 		if err == nil || ctx.Err() != nil {
 			continue
 		}
@@ -152,6 +160,10 @@ func (c *limitChanger) change(ctx context.Context, l streamLimit, saved stream.P
 	}
 	from, differs := l.current(r)
 	if !differs {
+		return nil
+	}
+	if c.source.HasMapping() && c.flags.hasLimit(l) {
+		c.log.Warn(l.flag+" is not applied, because with a mapping it applies only when you change it", "advice", l.advice(r))
 		return nil
 	}
 	if r.Exceeds(l.maxBytes) && c.usage().HighestRatio() <= self.StorageWarningRatio {

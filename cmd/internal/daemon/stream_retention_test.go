@@ -13,6 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -46,6 +47,14 @@ func TestLimitsOfAnExternalStreamOnlyCauseAdvice(t *testing.T) {
 	assert.Contains(t, failures[1], `WARN msg="failed to compare the stream's retention with --nats.create-max-age" err="failed to look up`)
 }
 
+func (d testDaemon) limitChanger(t *testing.T, s testStream) *limitChanger {
+	store, err := storage.Open(storage.Config{Dir: t.TempDir()})
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, store.Close()) })
+	d.savedFlags = d.loadSavedFlags(store, stream.Position{})
+	return d.newLimitChanger(s.nc, s.server)
+}
+
 const unsavedEvents = `err="the new limit could delete events that are not in a checkpoint yet"`
 
 func TestEmbeddedStreamLosesOldEventsOnlyAfterACheckpointHasThem(t *testing.T) {
@@ -63,7 +72,7 @@ func TestEmbeddedStreamLosesOldEventsOnlyAfterACheckpointHasThem(t *testing.T) {
 func TestSizeLimitDeletesEventsOnlyWhenTheStorageIsNearlyFull(t *testing.T) {
 	s := startStream(t, 9, 8, 7, 6, 5, 4, 1)
 	d := parseDaemon(t, s.flags("--storage.path="+t.TempDir(), "--nats.create-max-bytes=1KB")...)
-	c := d.newLimitChanger(s.nc, s.server)
+	c := d.limitChanger(t, s)
 	for range 2 {
 		c.apply(t.Context(), stream.Position{})
 	}
@@ -87,7 +96,7 @@ func TestSizeLimitDeletesEventsOnlyWhenTheStorageIsNearlyFull(t *testing.T) {
 func TestOnlyFailedLimitsAreRetriedAndAFailureIsLoggedOnce(t *testing.T) {
 	s := startStream(t, 1)
 	d := parseDaemon(t, s.flags("--nats.create-max-bytes=1000PB", "--nats.create-max-age=90d")...)
-	c := d.newLimitChanger(s.nc, s.server)
+	c := d.limitChanger(t, s)
 	c.unsaved = true
 	apply := func(ctx context.Context, limits ...streamLimit) (pending int) {
 		c.pending = limits
@@ -143,7 +152,7 @@ func TestEventsAreKeptWhileNoCheckpointCanBeWritten(t *testing.T) {
 	eng, err := engine.New(d.cfg, store, d.log.Logger)
 	require.NoError(t, err)
 	d.runEngine(t, eng, s)
-	c := d.newLimitChanger(s.nc, s.server)
+	c := d.limitChanger(t, s)
 	c.apply(t.Context(), stream.Position{})
 	before := store.failures.Load()
 	inBackground(t, func(ctx context.Context) error {

@@ -1,0 +1,91 @@
+package jetstream
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+// These values are stored in the streams that the exporter has created for a mapping, so they must never change.
+const (
+	foreignDescription = "copies of the bots' messages, for the bot exporter" // identifies such a stream
+	subjectsKey        = "bot_exporter_subjects"                              // metadata entry with the subjects that the exporter has set
+)
+
+// appliedSubjects returns the configured subjects as they were last applied to the stream, or nothing if they are unknown. A new data
+// directory depends on the metadata, which NATS 2.9 and the streams of earlier releases lack.
+func (s *Source) appliedSubjects(c *jetstream.StreamConfig) []string {
+	if len(s.opts.AppliedSubjects) > 0 {
+		return s.opts.AppliedSubjects
+	}
+	return strings.Fields(c.Metadata[subjectsKey])
+}
+
+// newSubjects returns the configured subjects that the stream lacks, except those that an administrator has removed.
+func (s *Source) newSubjects(c *jetstream.StreamConfig) []string {
+	return slices.DeleteFunc(slices.Clone(s.wantedFilter(c)), func(subject string) bool {
+		return slices.Contains(s.appliedSubjects(c), subject) || coversAll(c.Subjects, []string{subject})
+	})
+}
+
+// addSubjects adds newly configured subjects to a stream that the exporter has created for a mapping, and reports whether it did.
+func (s *Source) addSubjects(ctx context.Context, c jetstream.StreamConfig) bool {
+	if !s.opts.Foreign || s.opts.Create == nil || c.Description != foreignDescription {
+		return false
+	}
+	added := s.newSubjects(&c)
+	if len(added) == 0 {
+		s.markSubjectsApplied()
+		return false
+	}
+	if len(s.appliedSubjects(&c)) == 0 { // An administrator may have removed these subjects.
+		return false
+	}
+	c.Subjects = canonical(slices.Concat(c.Subjects, added))
+	c.Metadata = withSubjects(c.Metadata, s.filter)
+	ctx, cancel := context.WithTimeout(ctx, s.timing.request)
+	defer cancel()
+	if _, err := s.js.UpdateStream(ctx, c); err != nil {
+		s.opts.Logger.Warn("failed to add subjects to the stream; will retry", "stream", c.Name, "subjects", added, "err", err)
+		return false
+	}
+	s.opts.Logger.Info("added subjects to the stream", "stream", c.Name, "subjects", c.Subjects)
+	s.markSubjectsApplied()
+	return true
+}
+
+func (s *Source) markSubjectsApplied() {
+	if s.opts.OnSubjectsApplied != nil && !slices.Equal(s.opts.AppliedSubjects, s.filter) {
+		s.opts.OnSubjectsApplied(s.filter)
+	}
+	s.opts.AppliedSubjects = s.filter
+}
+
+func withSubjects(metadata map[string]string, subjects []string) map[string]string {
+	out := map[string]string{}
+	maps.Copy(out, metadata)
+	out[subjectsKey] = strings.Join(subjects, " ")
+	return out
+}
+
+// adviseOnCreatedSubjects compares the configured subjects with a stream that the exporter has created for a mapping. The advice
+// fires an alert only if a new subject is missing, or if no message can arrive at all.
+func (s *Source) adviseOnCreatedSubjects(c *jetstream.StreamConfig) []stream.Advice {
+	filter := s.wantedFilter(c)
+	if len(filter) == 0 || slices.Equal(filter, canonical(c.Subjects)) {
+		return nil
+	}
+	setting := "stored_subjects"
+	if len(s.newSubjects(c)) > 0 || matchesNothing(filter, c.Subjects) {
+		setting = stream.AdviceSubjects
+	}
+	reason := fmt.Sprintf("the stream stores %s, but the exporter reads %s; correct --nats.subjects, or run %s --subjects='%s'",
+		subjectList(c.Subjects), subjectList(filter), editCommand(c), strings.Join(filter, ","))
+	return []stream.Advice{{Setting: setting, Reason: reason}}
+}
