@@ -32,10 +32,11 @@ type twinHistory struct {
 	release                              time.Time
 }
 
-// newTwinHistory stores the given number of days, which end an hour ago.
+// newTwinHistory stores the given number of days, which end between one and two hours ago.
 func newTwinHistory(t *testing.T, days int) twinHistory {
 	t.Helper()
-	end := time.Now().Add(-time.Hour)
+	// The baselines learn hourly totals. If the history ends on the hour, these totals are the same whenever the test runs.
+	end := time.Now().UTC().Truncate(time.Hour).Add(-time.Hour)
 	h := twinHistory{release: end.Add(-20 * time.Hour)}
 	var own, foreign []embedded.Message
 	var ownLines, foreignLines strings.Builder
