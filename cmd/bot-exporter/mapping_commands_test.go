@@ -117,7 +117,14 @@ func TestStoredMessagesGiveAMappedExporterItsHistory(t *testing.T) {
 	_, report := d.Get("/report?format=csv&" + period)
 
 	t.Run("the KPIs, the baselines and the report equal those of events", func(t *testing.T) {
-		assert.Equal(t, own.kpis(), d.kpis())
+		// Chats time out and users leave their windows by the wall clock, which can happen between two scrapes.
+		var ofEvents, ofMapping string
+		own.Until("the KPIs stay the same while both exporters are scraped", func() bool {
+			ofEvents = own.kpis()
+			ofMapping = d.kpis()
+			return own.kpis() == ofEvents
+		})
+		assert.Equal(t, ofEvents, ofMapping)
 		assert.Positive(t, d.value("bot_baseline_expected_total", `kpi="handover"`))
 		_, want := own.Get("/report?format=csv&" + period)
 		assert.Contains(t, want, "Chats,Containment,")

@@ -103,7 +103,8 @@ func startBroker(t *testing.T) (url string, nc *nats.Conn) {
 	return server.URL(), nc
 }
 
-// producer publishes simulated events whose times start 23 hours ago.
+// producer publishes simulated events whose times start 22 hours ago. Their users therefore stay in
+// the window of one day even if a new hour begins during the test.
 type producer struct {
 	t         *testing.T
 	sim       *simulate.Simulator
@@ -116,7 +117,7 @@ func newProducer(t *testing.T, nc *nats.Conn, perHour float64) *producer {
 	publisher, err := jetstream.NewPublisher(nc)
 	require.NoError(t, err)
 	return &producer{t: t, publisher: publisher, sim: simulate.New(simulate.Config{
-		Seed: 7, Start: time.Now().Add(-23 * time.Hour), ChatsPerHour: perHour, Duplicates: 0.002, Flat: true,
+		Seed: 7, Start: time.Now().Add(-22 * time.Hour), ChatsPerHour: perHour, Duplicates: 0.002, Flat: true,
 	})}
 }
 
