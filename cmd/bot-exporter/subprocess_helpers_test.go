@@ -27,7 +27,7 @@ func TestMain(m *testing.M) {
 		main()
 		return
 	}
-	os.Exit(m.Run())
+	os.Exit(proctest.Main(m))
 }
 
 // startProgram starts bot-exporter as a subprocess.

@@ -23,6 +23,7 @@ var built struct {
 // Main runs a package's tests and then removes the binary that Program built. Call it from
 // TestMain.
 func Main(m *testing.M) (code int) {
+	_ = os.Unsetenv("TZ") // The program would warn about it, and many tests expect no warning.
 	code = m.Run()
 	if built.dir != "" {
 		_ = os.RemoveAll(built.dir)
