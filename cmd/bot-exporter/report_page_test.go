@@ -10,14 +10,19 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // untilNow returns the end of a period that includes all events stored so far, once that time has passed.
-// Periods end at a whole second.
+// Periods end at a whole second. The end is never on a step of the history, because the page would then read the history
+// instead of replaying the stream.
 func (d *serverProcess) untilNow() string {
 	end := time.Now().Add(time.Second).Truncate(time.Second)
+	if end.Equal(end.Truncate(history.Resolution)) {
+		end = end.Add(time.Second)
+	}
 	d.Until("the next second begins", func() bool { return time.Now().After(end) })
 	return end.UTC().Format(time.RFC3339)
 }
