@@ -1,6 +1,7 @@
 package reportcmd
 
 import (
+	"fmt"
 	"html"
 	"net/http"
 	"net/http/httptest"
@@ -21,6 +22,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/report/promsource"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func TestReportSourceDescribesTheFile(t *testing.T) {
@@ -61,8 +63,13 @@ func TestHTMLReportSuggestsWhyUnlessItReadsAPipe(t *testing.T) {
 }
 
 func TestReportOfANewInstallationCoversItsFirstDays(t *testing.T) {
-	now := time.Now().UTC()
-	command := "report --nats.url=" + commandtest.ServeEvents(t, commandtest.TurnLines(now, "/v1 shop web a", "", "")).URL()
+	// It is about noon in this zone, so no new day or week begins during the test. A plus sign means west of UTC.
+	zone, err := time.LoadLocation(fmt.Sprintf("Etc/GMT%+d", time.Now().UTC().Hour()-12))
+	require.NoError(t, err)
+	now := time.Now().In(zone)
+	settings := testutil.TempFile(t, "config.yml", "time: {zone: "+zone.String()+"}")
+	server := commandtest.ServeEvents(t, commandtest.TurnLines(now, "/v1 shop web a", "", ""))
+	command := "report --config.file=" + settings + " --nats.url=" + server.URL()
 	require.Equal(t, "! bot-exporter: last week has no data, so the report covers the days since "+now.Format(time.DateOnly)+"\n",
 		commandtest.RunLine(t, Command, command+" | grep ^$"))
 	require.Regexp(t, "^exit code 1: ", commandtest.RunLine(t, Command, command+" --from=2025-12 --to=2025-12"))
