@@ -52,12 +52,12 @@ var (
 	UsersHandoverRate = Ratio("Human handover rate",
 		"Percentage of active users who asked for a human agent at least once.",
 		All(HandoverUsers),
-		All(UsersActive)).remark("percentage of users").requires(&requestSignal)
+		All(UsersActive)).remark("percentage of users").requires(&requestSignal).includesAllBots()
 	ChatsHandoverRate = Ratio("Chat handover rate",
 		"Percentage of chats in which the user asked for a human agent.",
 		All(HandoverChats),
 		All(ChatsStarted)).formerly("Handover rate of chats").remark("percentage of chats").primary().
-		requires(&requestSignal).perChat(chatsWithRequest, startedChats)
+		requires(&requestSignal).includesAllBots().perChat(chatsWithRequest, startedChats)
 	ChatsWithRequests = Number("Chats with requests",
 		"Number of chats in which the user asked for a human agent at least once.",
 		All(HandoverChats))

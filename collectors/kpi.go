@@ -36,6 +36,8 @@ type KPI struct {
 	// Requires lists the signals without which the KPI would have a misleading value, such as 0% or 100%. The KPI is unknown for a
 	// bot that has never sent one of them on any channel, and totals leave that bot out. Alerts and recording rules ignore the list.
 	Requires []*Signal
+	// IncludesAllBots keeps the bots that lack those signals in a total. The total is then unknown only if all of its bots lack them.
+	IncludesAllBots bool
 	// Bounds holds the minimum and maximum to which the KPI's value is clamped. A KPI based on
 	// ratings needs them, because a user who changes a rating from before the queried period could
 	// push the value out of range.
@@ -275,6 +277,17 @@ func (k KPI) missingIsZero() KPI { k.MissingIsZero = true; return k }
 
 // requires returns a copy of k with [KPI.Requires] set.
 func (k KPI) requires(signals ...*Signal) KPI { k.Requires = signals; return k }
+
+// includesAllBots returns a copy of k with [KPI.IncludesAllBots] set.
+func (k KPI) includesAllBots() KPI { k.IncludesAllBots = true; return k }
+
+// RequiredPerBot returns the signals that a bot must have sent to be part of a total.
+func (k KPI) RequiredPerBot() []*Signal {
+	if k.IncludesAllBots {
+		return nil
+	}
+	return k.Requires
+}
 
 // primary returns a copy of k that is marked as a main KPI, which reports show first.
 func (k KPI) primary() KPI { k.Primary = true; return k }

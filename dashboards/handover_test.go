@@ -1,6 +1,7 @@
 package dashboards
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -104,18 +105,60 @@ func TestTotalsLeaveOutTheBotsThatNeverSendTheEvents(t *testing.T) {
 		`bot_csat_offered_total{bot="full"}`: 10, `bot_csat_score_count{bot="full"}`: 3,
 		`bot_csat_offered_total{bot="a"}`: 0, `bot_csat_score_count{bot="a"}`: 5,
 		`bot_csat_offered_total{bot="b"}`: 7, `bot_csat_score_count{bot="b"}`: 0,
-		`bot_chats_started_total{bot="full"}`: 10, `bot_handover_chats_total{bot="full"}`: 3,
-		`bot_chats_started_total{bot="a"}`: 10, `bot_handover_chats_total{bot="a"}`: 0,
-		`bot_users_active{bot="full",window="7d"}`: 10, `bot_handover_users_active{bot="full",window="7d"}`: 3,
-		`bot_users_active{bot="a",window="7d"}`: 10, `bot_handover_users_active{bot="a",window="7d"}`: 0,
 		`bot_reviewable_responses_total{bot="full"}`: 2.25, `bot_feedback_ratings{bot="full"}`: 1,
 		`bot_reviewable_responses_total{bot="a"}`: 0, `bot_feedback_ratings{bot="a"}`: 1,
 	})
 	b := newBoard(Defaults(), chatsModule(), nil, nil)
-	for _, k := range []collectors.KPI{collectors.ResponseRate, collectors.ChatsHandoverRate, collectors.UsersHandoverRate, collectors.NoFeedback} {
+	for _, k := range []collectors.KPI{collectors.ResponseRate, collectors.NoFeedback} {
 		t.Run(k.Name, func(t *testing.T) {
 			require.InDeltaMapValues(t, map[string]float64{thisPeriod: 30}, shownLines(t, b.kpi(k), h, end, ".*"), 1e-9)
 			require.Empty(t, shownLines(t, b.kpi(k), h, end, "a|b"))
 		})
 	}
+}
+
+// supportAndFAQ returns two days in which "support" hands over 20% of its chats as usual. The other bots have never sent a request.
+func supportAndFAQ(t *testing.T) (promtest.History, time.Time) {
+	growth := map[string]float64{
+		`bot_baseline_observations_total{bot="support",kpi="handover"}`: 10, `bot_baseline_expected_total{bot="support",kpi="handover"}`: 2,
+		`bot_baseline_tolerance_total{bot="support",kpi="handover"}`: 1, `bot_baseline_variance_total{bot="support",kpi="handover"}`: 0,
+	}
+	for bot, hourly := range map[string]struct{ chats, requests float64 }{"support": {10, 2}, "faq": {39, 0}, "small": {1, 0}} {
+		growth[`bot_chats_started_total{bot="`+bot+`"}`] = hourly.chats
+		growth[`bot_handover_chats_total{bot="`+bot+`"}`] = hourly.requests
+		growth[`bot_users_active{window="7d",bot="`+bot+`"}`] = hourly.chats
+		growth[`bot_handover_users_active{window="7d",bot="`+bot+`"}`] = hourly.requests
+	}
+	var h promtest.History
+	for series, hourly := range growth {
+		series = strings.Replace(series, "{", `{job="j",channel="web",`, 1)
+		h.Load(t, 5*time.Minute, fmt.Sprintf("%s 0+%vx%d", series, hourly/12, 2*24*12))
+	}
+	return h, time.Unix(0, 0).Add(2 * day)
+}
+
+func TestHandoverRateCoversAllSelectedBots(t *testing.T) {
+	h, end := supportAndFAQ(t)
+	b := newBoard(Defaults(), handoverModule(), nil, nil)
+	for _, k := range []collectors.KPI{collectors.ChatsHandoverRate, collectors.UsersHandoverRate} {
+		t.Run(k.Name, func(t *testing.T) {
+			require.InDeltaMapValues(t, map[string]float64{thisPeriod: 4}, shownLines(t, b.kpi(k), h, end, ".*"), 1e-9)
+			require.InDeltaMapValues(t, map[string]float64{thisPeriod: 20}, shownLines(t, b.kpi(k), h, end, "support"), 1e-9)
+			require.Empty(t, shownLines(t, b.kpi(k), h, end, "faq|small"))
+			require.Empty(t, shownLines(t, b.kpi(k), h, end, "small"), "an unknown rate has no caption")
+		})
+	}
+}
+
+func TestUsualHandoverRateCoversTheSameBotsAsTheRate(t *testing.T) {
+	h, end := supportAndFAQ(t)
+	chart := findPanel(t, allDashboards(t), "bot-handover", "Chat handover rate over time")
+	for bots, rate := range map[string]float64{".*": 0.04, "support": 0.2} {
+		lines := chartLines(t, chart, h, day, end, bots)
+		for line, want := range map[string]float64{"rate": rate, usualLine: rate, badDayLine: 1.5 * rate} {
+			require.NotEmpty(t, lines[line], "%s of %s", line, bots)
+			assert.InDelta(t, want, lines[line][0], 1e-9, "%s of %s", line, bots)
+		}
+	}
+	assert.Empty(t, chartLines(t, chart, h, day, end, "faq"))
 }

@@ -55,9 +55,9 @@ func windowSuffix(k collectors.KPI) string {
 	return ""
 }
 
-// requiresNote returns a paragraph for a panel's description that names the events that a KPI requires, if any.
+// requiresNote returns a paragraph for a panel's description that names the events without which a KPI leaves a bot out.
 func requiresNote(k collectors.KPI) string {
-	if k.Requires == nil {
+	if k.RequiredPerBot() == nil {
 		return ""
 	}
 	var events []string

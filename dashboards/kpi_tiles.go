@@ -58,6 +58,9 @@ func (b *board) kpi(k collectors.KPI) *panel {
 	noun := sampleNoun(k)
 	*p.Description += fmt.Sprintf(" With fewer than %v %s, it also has their number.", minSampleSize, noun)
 	size := b.scope.SampleSize(k, promql.Range, "").Where(">", 0).Where("<", minSampleSize).Func("round")
+	if k.IncludesAllBots { // An unknown value has a sample too.
+		size = size.AndAny(now)
+	}
 	p.instant(smallSample, size).override("byName", smallSample, mapped(numberAs("("+noun+": only $1)")))
 	return p.withCaption(comparedPeriod, smallSample)
 }

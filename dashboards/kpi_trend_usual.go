@@ -33,8 +33,17 @@ func lowIsBad(baseline *collectors.Baseline) bool { return baseline.Scale.Worst 
 
 // usualOver returns the value that a baseline expected in a trailing window.
 func (b *board) usualOver(baseline *collectors.Baseline, w promql.Window, by ...metric.Label) promql.Expr {
-	total := func(d *metric.Def) promql.Expr { return b.ofBaseline(d, baseline).In(b.sampled(w), by...) }
-	return total(collectors.BaselineExpected).Per(total(collectors.BaselineObservations))
+	expected := b.ofBaseline(collectors.BaselineExpected, baseline).In(b.sampled(w), by...)
+	return expected.Div(b.usualCases(baseline, w, by...))
+}
+
+// usualCases returns the denominator of a usual value. A baseline observes no bot that lacks its signal, but a KPI can include such bots.
+func (b *board) usualCases(baseline *collectors.Baseline, w promql.Window, by ...metric.Label) promql.Expr {
+	cases := b.ofBaseline(collectors.BaselineObservations, baseline).In(b.sampled(w), by...).Where(">", 0)
+	if k := baseline.Measures[0].KPI; k.IncludesAllBots {
+		return cases.Add(b.scope.CasesWithoutSignal(k, b.sampled(w)))
+	}
+	return cases
 }
 
 // badDay returns the worst value that chance and an ordinary bad day explain in the window under "Smoothing".
@@ -50,9 +59,9 @@ func (b *board) badDay(baseline *collectors.Baseline, minSample int) promql.Expr
 	margin := total(collectors.BaselineTolerance).Squared().Add(chance).Func("sqrt")
 	expected := total(collectors.BaselineExpected)
 	if lowIsBad(baseline) {
-		return expected.Sub(margin).Per(observations).Func("clamp_min", baseline.Scale.Worst)
+		return expected.Sub(margin).Div(b.usualCases(baseline, smoothing)).Func("clamp_min", baseline.Scale.Worst)
 	}
-	return expected.Add(margin).Per(observations).Func("clamp_max", baseline.Scale.Worst)
+	return expected.Add(margin).Div(b.usualCases(baseline, smoothing)).Func("clamp_max", baseline.Scale.Worst)
 }
 
 // whileWorseThanUsual has a value from the start of an incident on a KPI's bad side until the exporter reports its recovery.

@@ -40,6 +40,7 @@ func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheu
 
 // Users can only read, adapt and trust a query if it is short.
 func TestQueriesAreShort(t *testing.T) {
+	const perSenderFilter = 130 // a filter selects the bots that send or lack the events for a KPI
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		if strings.Contains(where, "/Firing alerts/") { // most of this query finds the time range of each link
 			require.LessOrEqual(t, len(q.Expr), 1300+350*strings.Count(q.Expr, "Likely cause"), where)
@@ -50,7 +51,7 @@ func TestQueriesAreShort(t *testing.T) {
 			return
 		}
 		if *q.LegendFormat == badDayLine { // this query has five counters, and looks for an incident and its recovery
-			require.LessOrEqual(t, len(q.Expr), 1300, where)
+			require.LessOrEqual(t, len(q.Expr), 1300+perSenderFilter*strings.Count(q.Expr, " on (bot) "), where)
 			return
 		}
 		if strings.HasSuffix(*q.LegendFormat, peakLine) { // these queries have four counters
@@ -66,8 +67,7 @@ func TestQueriesAreShort(t *testing.T) {
 			return
 		}
 		value, _, _ := strings.Cut(q.Expr, "\nand on () last_over_time(") // the check for a complete earlier period is on its own line
-		const perSenderFilter = 130                                       // a filter keeps the bots that send the events for a KPI
-		require.LessOrEqual(t, len(value), 400+perSenderFilter*strings.Count(value, "and on (bot) "), where)
+		require.LessOrEqual(t, len(value), 400+perSenderFilter*strings.Count(value, " on (bot) "), where)
 	})
 }
 

@@ -247,3 +247,22 @@ func TestReportFromPrometheusLeavesOutBotsThatNeverReportHumanAgents(t *testing.
 		require.Contains(t, text, "Chats,Fallback rate,ratio,,\r\n", bot)
 	}
 }
+
+func TestHandoverRateFromPrometheusCoversAllSelectedBots(t *testing.T) {
+	proctest.Tool(t, "PROMETHEUS")
+	var script commandtest.Script
+	for day := range 5 {
+		noon := commandtest.ScriptStart.AddDate(0, 0, day).Add(12 * time.Hour)
+		script.Add(noon, "support", "message.user", "handover.requested", "chat.ended")
+		script.Add(noon, "faq", "message.user", "chat.ended")
+	}
+	p := backfilledPrometheus(t, testutil.TempFile(t, "events.ndjson", script.String()), "--from=2025-12-02T00:00:00Z")
+	for bot, want := range map[string]string{"": "0.5,", "support": "1.0,", "faq": ","} {
+		text, _ := runReport(t, "", "--prometheus.url="+p.URL(), "--from=2025-12-04", "--to=2025-12-04", "--format=csv", "--bot="+bot)
+		require.Contains(t, text, "Handover,Handover rate of chats,ratio,"+want, bot)
+		require.Contains(t, text, "Handover,Human handover rate (last 1d),ratio,"+want, bot)
+	}
+	byBot, _ := runReport(t, "", "--prometheus.url="+p.URL(), "--from=2025-12-04", "--to=2025-12-04", "--format=csv", "--by=bot")
+	require.Contains(t, byBot, "Handover,Handover rate of chats,ratio,faq,,\r\n")
+	require.Contains(t, byBot, "Handover,Handover rate of chats,ratio,support,1.0,1.0\r\n")
+}

@@ -43,7 +43,7 @@ func (s Scope) KPI(k collectors.KPI, w, ago Window, by ...metric.Label) Expr {
 }
 
 func (s Scope) kpi(k collectors.KPI, w, ago Window, by []metric.Label) Expr {
-	part := s.count(k.Numerator, k.Requires, w, ago, by)
+	part := s.count(k.Numerator, k, w, ago, by)
 	if len(k.Denominator.Series) == 0 {
 		if first := k.Numerator.Series[0]; len(k.Numerator.Series) > 1 || first.Read == collectors.ReadChange {
 			return part.Func("clamp_min", 0)
@@ -97,15 +97,15 @@ func (s Scope) withoutVariables() Scope {
 // Count returns a query for a count over a window. The parameter "ago" is an optional offset into
 // the past.
 func (s Scope) Count(c collectors.Count, w, ago Window, by ...metric.Label) Expr {
-	return s.count(c, nil, w, ago, by)
+	return s.count(c, collectors.KPI{}, w, ago, by)
 }
 
-// count is like Count, but includes only the bots that have sent the signals.
-func (s Scope) count(c collectors.Count, signals []*collectors.Signal, w, ago Window, by []metric.Label) Expr {
+// count is like Count, but includes only the bots that have sent the signals that k requires.
+func (s Scope) count(c collectors.Count, k collectors.KPI, w, ago Window, by []metric.Label) Expr {
 	var sum Expr
 	for i, from := range c.Series {
 		series := s.Series(from).Ago(ago)
-		ofSenders := func(e Expr) Expr { return s.OfSenders(e, unproven(signals, from), w, ago).Sum(by...) }
+		ofSenders := func(e Expr) Expr { return s.OfSenders(e, signalsToCheck(k, from), w, ago).Sum(by...) }
 		var e Expr
 		switch {
 		case from.Read == collectors.ReadChange:

@@ -10,7 +10,8 @@ import (
 
 // SampleSize returns a query for a KPI's denominator.
 func (s Scope) SampleSize(k collectors.KPI, w, ago Window, by ...metric.Label) Expr {
-	return s.count(k.Denominator, k.Requires, w, ago, by)
+	k.Requires = k.RequiredPerBot()
+	return s.count(k.Denominator, k, w, ago, by)
 }
 
 // OfSenders keeps the series of the bots that had sent all of the signals by the end of the window. The counters are cumulative, so
@@ -20,21 +21,34 @@ func (s Scope) OfSenders(e Expr, signals []*collectors.Signal, w, ago Window) Ex
 		return e
 	}
 	for _, signal := range signals {
-		var evidence []Expr
-		for _, from := range signal.Evidence.Series {
-			// An event on any channel shows that the bot's code sends the signal, so the variables do not apply.
-			evidence = append(evidence, s.withoutVariables().Series(from).Ago(ago).EachOver("max_over_time", w).Where(">", 0))
-		}
-		senders := Union(evidence...)
-		senders.defs = nil // the evidence is not one of the metrics that the query shows
-		e = e.And(senders, metric.Bot)
+		e = e.And(s.senders(signal, w, ago), metric.Bot)
 	}
 	return e
 }
 
-// unproven returns the signals for which the series is no evidence. A bot that lacks any other signal adds only 0 to a sum.
-func unproven(signals []*collectors.Signal, from collectors.Series) []*collectors.Signal {
-	return slices.DeleteFunc(slices.Clone(signals), func(s *collectors.Signal) bool { return s.Evidence.Series[0].Metric == from.Metric })
+// CasesWithoutSignal returns the part of a KPI's denominator that comes from the bots that lack its only required signal.
+func (s Scope) CasesWithoutSignal(k collectors.KPI, w Window) Expr {
+	cases := s.Series(k.Denominator.Series[0]).Increase(w)
+	return cases.Unless(s.senders(k.Requires[0], w, ""), metric.Bot).Sum().Or(s.zero(nil, w, nil))
+}
+
+func (s Scope) senders(signal *collectors.Signal, w, ago Window) Expr {
+	var evidence []Expr
+	for _, from := range signal.Evidence.Series {
+		// An event on any channel shows that the bot's code sends the signal, so the variables do not apply.
+		evidence = append(evidence, s.withoutVariables().Series(from).Ago(ago).EachOver("max_over_time", w).Where(">", 0))
+	}
+	senders := Union(evidence...)
+	senders.defs = nil // the evidence is not one of the metrics that the query shows
+	return senders
+}
+
+// signalsToCheck returns the signals of a KPI for which the series is no evidence. A bot that lacks any other signal adds only 0 to a sum.
+func signalsToCheck(k collectors.KPI, from collectors.Series) []*collectors.Signal {
+	if k.IncludesAllBots { // The denominator has all bots, so only an empty numerator can make the KPI unknown.
+		return k.Requires
+	}
+	return slices.DeleteFunc(slices.Clone(k.Requires), func(s *collectors.Signal) bool { return s.Evidence.Series[0].Metric == from.Metric })
 }
 
 // ifComplete hides a KPI's value for an earlier period if the data begins after the start of that

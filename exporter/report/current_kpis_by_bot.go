@@ -11,7 +11,7 @@ import (
 // CurrentByBot is like Current, but adds up the channels of each bot. To save time, it reads only the
 // metrics that the given KPIs need, so the rows of all other KPIs must be ignored.
 func CurrentByBot(families []metric.Family, now time.Time, windows []time.Duration, kpis ...collectors.KPI) (*Sheet, error) {
-	needed := map[*metric.Def]bool{}
+	needed := map[*metric.Def]bool{collectors.Fallbacks: true} // for pairsOf
 	for i := range kpis {
 		read := kpis[i].Numerator.And(kpis[i].Denominator)
 		for _, signal := range kpis[i].Requires {

@@ -202,6 +202,8 @@ func (b *builder) number(c cell, absent float64, missing *collectors.Signal) flo
 		return math.NaN()
 	case missing != nil && b.result.file != nil:
 		return b.result.file.withoutSignal(v, b.query.KPIs[c.kpi].Unit)
+	case missing != nil:
+		return math.NaN()
 	default:
 		return v
 	}

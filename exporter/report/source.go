@@ -102,7 +102,7 @@ type Result struct {
 	Alerts         []Alert              // alerts that fired during the period, longest first
 	// BadlyRated has one element for each span that is not for charts; nil if the source cannot link ratings to chats.
 	BadlyRated []BadlyRated
-	// Pairs has the bots and channels that have data, regardless of Query.Filter; may be nil without a filter.
+	// Pairs has the bots and channels that have data, regardless of Query.Filter.
 	Pairs           []Pair
 	MergeNotes      []string                         // say which Prometheus targets were merged
 	About, Warnings []string                         // a description of the input and the warnings about it, as plain text

@@ -44,7 +44,7 @@ func newLedger(families []metric.Family, q *Query) *ledger {
 				l.parts[i][side] = append(l.parts[i][side], len(l.terms))
 				t := newTerm(s, q.Labels(k), q.UserWindow)
 				t.isList = !hasChartValues(k)
-				t.requires = k.Requires
+				t.requires = k.RequiredPerBot()
 				l.terms = append(l.terms, t)
 			}
 		}

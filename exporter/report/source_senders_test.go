@@ -90,7 +90,7 @@ func TestKPIsLeaveOutTheBotsThatNeverSendTheirEvents(t *testing.T) {
 			total := mustMake(t, source, Options{Period: day}.Charted())
 			requireValues(t, total, map[string]string{
 				"Missed handover rate": "0.75", "Survey response rate": "0.5", "Fallback rate": "0.25", "No feedback": "1",
-				"Chat handover rate": "0.833333", "Human handover rate": "0.833333", "Chats": "7", "Total number of votes": "2",
+				"Chats": "7", "Total number of votes": "2",
 			})
 			require.Contains(t, render(t, total.HTML), "Excludes partial and plain, for which the input has no replies to handover requests")
 
@@ -104,6 +104,30 @@ func TestKPIsLeaveOutTheBotsThatNeverSendTheirEvents(t *testing.T) {
 			require.Contains(t, render(t, partial.JSON), `"kpi":"Unanswered","unit":"ratio","value":null`)
 			require.Contains(t, render(t, partial.Table), "(handover.accepted or message.operator events)")
 			require.False(t, partial.omitsExpired())
+		})
+	}
+}
+
+func TestHandoverRateCoversAllSelectedBots(t *testing.T) {
+	stream := botsWithDifferentEvents(t)
+	file := *stream
+	file.FromFile = true
+	day := PeriodOf(logStart, logStart, time.UTC)
+	for name, source := range map[string]Source{"stream": stream, "file": &file, "history": historyOf(t, stream)} {
+		t.Run(name, func(t *testing.T) {
+			total := mustMake(t, source, Options{Period: day}.Charted())
+			requireValues(t, total, map[string]string{"Chat handover rate": "0.714286", "Human handover rate": "0.714286"})
+			require.NotContains(t, render(t, total.HTML), "the input has no handover requests")
+
+			byChannel := mustMake(t, source, Options{Period: day, By: []string{"channel"}})
+			requireValues(t, byChannel, map[string]string{"Chat handover rate|web": "0.714286"})
+
+			plain := mustMake(t, source, Options{Period: day, Bot: "plain"})
+			require.Contains(t, render(t, plain.CSV), "Handover,Handover rate of chats,ratio,,\r\n")
+
+			earlier := logStart.AddDate(0, 0, -5)
+			onlyPlainHasChats := mustMake(t, source, Options{Period: PeriodOf(earlier, earlier, time.UTC), Channel: "web"})
+			requireValues(t, onlyPlainHasChats, map[string]string{"Chat handover rate": "0"})
 		})
 	}
 }
@@ -122,7 +146,9 @@ func TestCurrentKPIsAreUnknownWithoutTheirEvents(t *testing.T) {
 	require.NoError(t, err)
 	sheet, err := Current(set.Families(), now, nil)
 	require.NoError(t, err)
-	requireValues(t, &Report{Sheet: *sheet}, map[string]string{"Missed handover rate|partial|web": "", "Missed handover rate|stopped|web": "1"})
+	requireValues(t, &Report{Sheet: *sheet}, map[string]string{
+		"Missed handover rate|partial|web": "", "Missed handover rate|stopped|web": "1", "Chat handover rate|plain|web": "",
+	})
 	missed := slices.DeleteFunc(collectors.PerChatKPIs(), func(k collectors.KPI) bool { return k.Name != "Missed handover rate" })
 	sheet, err = CurrentByBot(set.Families(), now, nil, missed...)
 	require.NoError(t, err)

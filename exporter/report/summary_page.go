@@ -60,7 +60,7 @@ func hasSampleSize(k *collectors.KPI) bool { return len(k.Denominator.Series) > 
 // sampleSizeOf returns a KPI that counts the denominator of k.
 func sampleSizeOf(k *collectors.KPI) collectors.KPI {
 	cases := collectors.Number(k.Name, "", k.Denominator)
-	cases.Requires = k.Requires
+	cases.Requires = k.RequiredPerBot()
 	cases.GroupBy = k.GroupBy
 	cases.NoDirection = k.NoDirection
 	return cases

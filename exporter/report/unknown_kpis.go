@@ -201,12 +201,12 @@ func (r *Report) explainUnknown(k *collectors.KPI, rows []Row) {
 		note = "The value is unknown where " + log.reason(missing...) + "." + log.advice(missing...)
 	case k.Name == collectors.Containment.Name:
 		note = r.containmentNote()
-	default:
+	case !k.IncludesAllBots:
 		if bots, signals, _ := r.excludedBots(k, Pair{}); bots != nil {
 			note = "Excludes " + joinWords(bots, "and") + ", for which " + log.reason(signals...) + "."
 		}
 	}
-	if e := r.result.expired; e != nil && e.hidesSenders && k.Requires != nil {
+	if e := r.result.expired; e != nil && e.hidesSenders && note != "" {
 		if bots, _, _ := r.excludedBots(k, Pair{}); bots != nil {
 			note += " " + ExpiredSignalAdvice
 		}

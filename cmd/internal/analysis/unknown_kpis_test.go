@@ -45,7 +45,7 @@ func TestChatsDoesNotCallAHandoverMissedIfTheBotNeverReportsHumanAgents(t *testi
 	}
 }
 
-func TestVerdictLeavesOutABotThatNeverReportsHandovers(t *testing.T) {
+func TestVerdictIncludesABotThatNeverHandsOver(t *testing.T) {
 	script := helpDesks()
 	for i := range 288 {
 		script.Add(commandtest.ScriptStart.Add(time.Duration(i)*15*time.Minute), "plain", "message.user", "message.bot", "chat.ended")
@@ -57,6 +57,28 @@ func TestVerdictLeavesOutABotThatNeverReportsHandovers(t *testing.T) {
 	}
 	var total struct{ KPIs []change }
 	assert.NoError(t, json.Unmarshal([]byte(out), &total))
-	assert.Contains(t, total.KPIs, change{"Handover rate of chats", 1, 1})
+	assert.Contains(t, total.KPIs, change{"Handover rate of chats", 495.0 / 590, 495.0 / 590})
 	assert.NotContains(t, out, `"Unanswered"`)
+}
+
+// The bot "support" hands over a fifth of its chats until the third day. The bot "faq" has four times as many chats, and never hands over.
+func TestWhyIncludesABotThatNeverHandsOver(t *testing.T) {
+	var script commandtest.Script
+	for i := range 3000 {
+		at := commandtest.ScriptStart.Add(time.Duration(i) * 24 * time.Hour / 1000)
+		switch {
+		case i%5 != 0:
+			script.Add(at, "faq", "message.user", "message.bot", "chat.ended")
+		case i%25 == 0 && i < 2000:
+			script.Add(at, "support", "message.user", "handover.requested", "chat.ended")
+		default:
+			script.Add(at, "support", "message.user", "message.bot", "chat.ended")
+		}
+	}
+	why := func(args ...string) string { return script.Output(t, commands["why"], args...) }
+	assert.Contains(t, why("BotHandoverRateHigh", "--to=2025-12-02"), "Overall, 4% of 2001 chats had a handover request.")
+	fall := why("BotHandoverFell", "--from=2025-12-03")
+	assert.Contains(t, fall, "100% of 1000 chats had no handover request, compared with 96% before.")
+	assert.Contains(t, fall, `Likely cause: bot "support"`)
+	assert.Contains(t, why("BotHandoverFell", "--bot=faq"), "This KPI is unknown, because the input has no handover requests")
 }

@@ -31,9 +31,9 @@ func (p *Source) senders(ctx context.Context, periods ...timetext.TimeRange) (co
 	return senders, nil
 }
 
-// onlySenders returns a copy of k that counts only the bots that have sent the signals that it requires.
+// onlySenders returns a copy of k that counts only the bots that belong in its totals.
 func onlySenders(k collectors.KPI, senders collectors.Senders) collectors.KPI {
-	for _, s := range k.Requires {
+	for _, s := range k.RequiredPerBot() {
 		k = k.Where(metric.Bot, slices.Sorted(maps.Keys(senders[s]))...)
 	}
 	return k

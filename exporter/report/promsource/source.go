@@ -68,13 +68,11 @@ func (p *Source) Read(ctx context.Context, q *report.Query) (*report.Result, err
 	}
 	plan := planMerge(targets, sampled)
 	result.MergeNotes = plan.notes()
-	if q.Filter != (report.Pair{}) || q.Tables != nil {
-		if result.Pairs, err = p.pairs(ctx, plan, sampledPart(result, q.Period)); err != nil {
-			return nil, err
-		}
-		if err := q.Filter.Check(result.Pairs); err != nil {
-			return nil, err
-		}
+	if result.Pairs, err = p.pairs(ctx, plan, sampledPart(result, q.Period)); err != nil {
+		return nil, err
+	}
+	if err := q.Filter.Check(result.Pairs); err != nil {
+		return nil, err
 	}
 	if result.Senders, err = p.senders(ctx, sampledPart(result, q.Previous), sampledPart(result, q.Period)); err != nil {
 		return nil, err

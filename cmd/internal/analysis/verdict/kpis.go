@@ -102,8 +102,9 @@ func relative(share, floor float64) func(float64) float64 {
 func (c *Collector) quotient(m chats.Measure) func(*sample) (float64, float64) {
 	numerator, denominator := c.Counters(m)
 	eventsPerChat := numerator.OfEvent != nil && denominator.OfEvent == nil
+	required := m.RequiredPerBot()
 	return func(s *sample) (float64, float64) {
-		if m.Requires != nil && c.Senders.Lacks(s.bot(), m.Requires) != nil {
+		if required != nil && c.Senders.Lacks(s.bot(), required) != nil {
 			return 0, 0
 		}
 		amount := s.amount(numerator)

@@ -56,7 +56,7 @@ func (c *Cases) dropUnknownBots() {
 	m := &c.question.measure
 	isKnown := func(in judgedCase) bool { return c.Lacks(in.bot, m) == nil }
 	// A bot without fallbacks or handovers adds no failures, and the comparison with it shows that another bot is the cause.
-	addsNoFailures := c.question.needs != "" && c.question.fixed == nil
+	addsNoFailures := c.question.needs != ""
 	if len(c.judged) > 0 && !slices.ContainsFunc(c.judged, isKnown) {
 		c.lacked = c.Lacks(c.judged[0].bot, m)
 	} else if !addsNoFailures {
