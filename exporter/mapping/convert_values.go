@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"math"
 	"math/big"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -78,6 +79,9 @@ func errorType(value any) any {
 		}
 		return otherError
 	case []any:
+		if !slices.ContainsFunc(v, isError) {
+			return nil
+		}
 		return otherError
 	}
 	text, _ := scalarText(value)
@@ -89,6 +93,8 @@ func errorType(value any) any {
 	}
 	return value
 }
+
+func isError(value any) bool { return !isAbsent(errorType(value)) }
 
 // scalarText returns the text of a string or a number.
 func scalarText(value any) (string, bool) {
