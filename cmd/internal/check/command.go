@@ -102,6 +102,9 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			c.probe = mapping.NewDecoder(cfg.Mapping, cfg.Events)
 			c.trial = newMappingTrial(cfg.Mapping, cfg.Events)
 		}
+		if cfg.Mapping != nil && *live {
+			c.longer = &checker{out: io.Discard, trial: newMappingTrial(cfg.Mapping, cfg.Events), explainer: explain.New(cfg.KPIs)}
+		}
 		if *explainEach || *live || c.trial != nil {
 			c.explainer = explain.New(cfg.KPIs)
 			c.seen = emptypanels.New()
@@ -145,7 +148,8 @@ type checker struct {
 	trial                   *mappingTrial    // nil unless a mapping translates the input
 	plainTextErr            error            // explains a file that looks like plain text; nil once an event is valid
 
-	probe *mapping.Decoder // applies the mapping without reporting anything
+	probe  *mapping.Decoder // applies the mapping without reporting anything
+	longer *checker         // silently checks more of the stream than --last; nil without a mapping or --nats
 
 	abbreviate bool // whether to print only the first few repetitions of each mistake; true on a terminal or with a mapping
 
@@ -271,7 +275,7 @@ func (c *checker) checkStream(ctx context.Context, connection jetstream.Config, 
 	}
 	err = jetstream.ReadLast(ctx, nc, source, last, follow, handle)
 	if err == nil && c.hasPending() {
-		return c.findOlderChats(ctx, nc, source)
+		return c.readOlderMessages(ctx, nc, source)
 	}
 	if err == nil && isEmpty {
 		c.unmatchedSubjects = explainEmptyStream(ctx, nc, source)

@@ -3,6 +3,7 @@ package check
 import (
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,6 +13,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/check/explain"
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/mapping"
@@ -148,10 +151,11 @@ func TestOlderChatsAreFoundAfterAnInterrupt(t *testing.T) {
 	program, err := mapping.Parse(".e")
 	require.NoError(t, err)
 	cfg := config.Defaults().Events
-	c := &checker{probe: mapping.NewDecoder(program, cfg), trial: newMappingTrial(program, cfg)}
+	longer := &checker{out: io.Discard, trial: newMappingTrial(program, cfg), explainer: explain.New(collectors.Defaults())}
+	c := &checker{trial: newMappingTrial(program, cfg), longer: longer}
 
 	ctx, interrupt := context.WithCancel(t.Context())
 	interrupt()
-	require.NoError(t, c.findOlderChats(ctx, nc, jetstream.Options{Stream: "TEAM", Foreign: true}))
-	require.True(t, c.trial.unknown.hasOlderChat)
+	require.NoError(t, c.readOlderMessages(ctx, nc, jetstream.Options{Stream: "TEAM", Foreign: true}))
+	require.True(t, longer.trial.unknown.hasChat)
 }

@@ -1,10 +1,10 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
-	"github.com/cespare/xxhash/v2"
 	"github.com/nats-io/nats.go"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/eventfile"
@@ -13,7 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// olderMessages is the number of messages before --last in which findOlderChats searches.
+// olderMessages is the number of messages before --last that readOlderMessages adds.
 const olderMessages = 20_000
 
 // followUps lists the events that help desks and survey tools send, which rarely know more than the chat's ID.
@@ -24,41 +24,49 @@ var followUps = []event.Kind{
 // maxLoneFollowUps is how many follow-ups an input may have without any chat. More suggest that the bot's messages are missing.
 const maxLoneFollowUps = 10
 
-// hasPending reports whether events were skipped, and no event of the input has named a chat.
 func (c *checker) hasPending() bool {
 	return c.trial != nil && len(c.trial.unknown.pending) > 0
 }
 
-// hasOnlyFollowUps reports whether the input consists of follow-ups. A message that the mapping has ignored may be a user's.
-func (c *checker) hasOnlyFollowUps() bool {
+// hasOnlyFewFollowUps reports whether the input consists of a few follow-ups. A message that the mapping has ignored may be a user's.
+func (c *checker) hasOnlyFewFollowUps() bool {
 	for _, subject := range c.trial.subjects {
 		if subject.Ignored > 0 {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(c.trial.unknown.pending, func(p pendingRejection) bool { return !slices.Contains(followUps, p.kind) })
+	pending := c.trial.unknown.pending
+	isOther := func(p pendingRejection) bool { return !slices.Contains(followUps, p.kind) }
+	return len(pending) <= maxLoneFollowUps && !slices.ContainsFunc(pending, isOther)
 }
 
-// findOlderChats cancels the pending rejections of the chats that earlier messages in the stream have named.
-func (c *checker) findOlderChats(ctx context.Context, nc *nats.Conn, source jetstream.Options) error {
+// readOlderMessages reads the input again into c.longer, together with the messages that precede it in the stream.
+func (c *checker) readOlderMessages(ctx context.Context, nc *nats.Conn, source jetstream.Options) error {
 	if ctx.Err() != nil { // Ctrl-C only ends --follow.
 		ctx = context.WithoutCancel(ctx)
 	}
-	named := map[uint64]bool{}
-	err := jetstream.ReadLast(ctx, nc, source, uint64(c.trial.messages)+olderMessages, 0, func(m stream.Message) {
-		c.probe.Reset()
-		results := c.probe.Decode(&m)
-		for i := range results {
-			e := &results[i].Event
-			if results[i].Reject == nil && isUsersEvent(e) && e.Incomplete() == nil {
-				named[xxhash.Sum64String(e.Chat)] = true
-			}
-		}
+	return jetstream.ReadLast(ctx, nc, source, uint64(c.trial.messages)+olderMessages, 0, func(m stream.Message) {
+		c.longer.checkForeign(position{}, &m)
 	})
+}
+
+// newChats returns the chats whose skipped messages cannot belong to a chat from before the input. Either no message of their shape
+// inherits anywhere in the input, or the user writes in a chat that appeared after all older chats had timed out.
+func (c *checker) newChats() map[uint64]bool {
 	u := &c.trial.unknown
-	u.hasOlderChat = len(named) > 0
-	u.pending = slices.DeleteFunc(u.pending, func(p pendingRejection) bool { return named[p.chat] })
-	return err
+	if u.isMostlyUnsorted() { // The order is at fault, and has its own warning.
+		return nil
+	}
+	isNew := map[uint64]bool{}
+	for _, p := range u.pending {
+		isMessage := p.kind == event.MessageUser || p.kind == event.MessageBot
+		neverInherits := isMessage && !u.hasInherited[p.shape]
+		isLate := p.kind == event.MessageUser && u.appearedAt[p.chat] > c.explainer.LongestPause(p.channel)
+		if neverInherits || isLate {
+			isNew[p.chat] = true
+		}
+	}
+	return isNew
 }
 
 // rejectPending rejects the skipped events at the end of the input, unless older chats explain them.
@@ -66,12 +74,14 @@ func (c *checker) rejectPending() {
 	if !c.hasPending() {
 		return
 	}
+	evidence := cmp.Or(c.longer, c)
+	lacksChats := !evidence.trial.unknown.hasChat && !evidence.hasOnlyFewFollowUps()
+	isNew := evidence.newChats()
 	u := &c.trial.unknown
-	mayHaveChats := u.hasOlderChat || len(u.pending) <= maxLoneFollowUps
-	if mayHaveChats && c.hasOnlyFollowUps() {
-		return
-	}
 	for _, p := range u.pending {
+		if !lacksChats && !isNew[p.chat] {
+			continue
+		}
 		u.skipped[p.kind]--
 		if u.skipped[p.kind] == 0 {
 			delete(u.skipped, p.kind)

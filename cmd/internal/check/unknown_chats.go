@@ -19,9 +19,10 @@ import (
 // unknownChats tracks the mapped events that found no chat to inherit from. They are normal if their chats began before the input.
 type unknownChats struct {
 	hasChat bool               // a user's event was complete, so the mapping does name the bot, the channel and the user
-	pending []pendingRejection // rejections that count only if hasChat stays false
+	pending []pendingRejection // rejections that count unless their chats can have begun before the input
 
-	hasOlderChat bool // like hasChat, for the messages before --last
+	hasInherited map[shape]bool
+	appearedAt   map[uint64]time.Duration // of each chat's first event, from the start of the input; 0 if that event is a follow-up
 
 	skipped, inherited map[event.Kind]int
 	strays             map[event.Kind]int // skipped events that brought a new chat ID after hasChat was set
@@ -30,10 +31,9 @@ type unknownChats struct {
 	isKnown          map[uint64]bool // by the hash of the chat ID
 	known, knownLate int             // all known chats, and the chats that became known after an event was skipped
 
-	first, now         int64           // times of the first and the current event
+	first, now         int64           // times of the first event that is no follow-up, and of the current event
 	greeted            map[uint64]bool // the chats whose first event was a skipped bot message, too late to answer a question before the input
 	knownAfterGreeting int
-	newStrays          int              // chats that began with a skipped user message, after all chats from before the input had timed out
 	skippedAt          map[uint64]int64 // time of each unknown chat's first skipped event, unless the input has the order of a stream
 	unsorted           int              // chats whose naming event is older than an event that precedes it
 	missing            map[string]bool  // the first missing field of each skipped event
@@ -42,67 +42,79 @@ type unknownChats struct {
 type pendingRejection struct {
 	where    position
 	findings []lint.Finding
-	kind     event.Kind
-	chat     uint64 // hash of the ID
+	shape
+	channel string
+	chat    uint64 // hash of the ID
+}
+
+// shape is the type of an event, and the fields that the mapping has left out.
+type shape struct {
+	kind                              event.Kind
+	lacksBot, lacksChannel, lacksUser bool
 }
 
 const (
-	maxPending    = 10_000
+	maxPending    = 100_000
 	minStrays     = 3
 	maxReplyDelay = int64(5 * time.Minute)
 )
 
-const firstEventAdvice = "set bot, channel and user in each chat's first event; a chat that has no user ID at all can use its own ID"
-
 func newUnknownChats() unknownChats {
 	return unknownChats{skipped: map[event.Kind]int{}, inherited: map[event.Kind]int{}, strays: map[event.Kind]int{},
 		contradicting: map[event.Kind]int{}, isKnown: map[uint64]bool{}, greeted: map[uint64]bool{}, missing: map[string]bool{},
-		skippedAt: map[uint64]int64{}}
+		skippedAt: map[uint64]int64{}, hasInherited: map[shape]bool{}, appearedAt: map[uint64]time.Duration{}}
 }
 
 // inherit completes a valid event, even if the filter will exclude it. If that fails, it either adds a rejection or skips the event.
 func (c *checker) inherit(where position, m eventfile.Message, e *event.Event, hints []lint.Finding) (findings []lint.Finding, skip bool) {
 	u := &c.trial.unknown
 	inherits := e.Incomplete() != nil
+	before := shape{e.Kind, e.Bot == "", e.Channel == "", e.LacksUser()}
+	id := xxhash.Sum64String(e.Chat)
 	u.now = cmp.Or(m.Stored, e.Time, u.now)
-	u.first = cmp.Or(u.first, u.now)
+	u.noteAppearance(id, e.Kind)
 	c.explainer.Inherit(u.now, e)
 	reject := e.Incomplete()
 	if reject == nil {
-		u.addComplete(e, inherits)
+		u.hasInherited[before] = true
+		u.addComplete(id, e, inherits)
 		return hints, false
 	}
 	findings = slices.Insert(hints, 0, lint.IncompleteFinding(reject))
 	mayBeOlder := reject.NotInherited && e.Kind != event.ChatStarted
-	isFull := len(u.pending) == maxPending && !slices.Contains(followUps, e.Kind)
+	isFull := !u.hasChat && len(u.pending) == maxPending && !slices.Contains(followUps, e.Kind)
 	if !mayBeOlder || isFull {
 		return findings, false
 	}
 	if c.filter.mayMatch(m) {
 		u.missing[strings.TrimPrefix(reject.Field, "data.")] = true
-		id := xxhash.Sum64String(e.Chat)
 		if m.Stored == 0 && len(u.skippedAt) < maxSeenMessages {
 			u.skippedAt[id] = cmp.Or(u.skippedAt[id], e.Time)
 		}
-		u.addSkipped(e, pendingRejection{where, findings, e.Kind, id}, c.explainer.IdleTimeout(e.Channel))
+		u.addSkipped(e, pendingRejection{where, findings, before, e.Channel, id})
 	}
 	return nil, true
 }
 
-func isUsersEvent(e *event.Event) bool {
-	return e.Kind == event.ChatStarted || e.Kind == event.MessageUser
+func (u *unknownChats) noteAppearance(id uint64, kind event.Kind) {
+	var elapsed time.Duration
+	if !slices.Contains(followUps, kind) {
+		u.first = cmp.Or(u.first, u.now)
+		elapsed = time.Duration(u.now - u.first)
+	}
+	if _, seen := u.appearedAt[id]; !seen && len(u.appearedAt) < maxSeenMessages {
+		u.appearedAt[id] = elapsed
+	}
 }
 
-func (u *unknownChats) addComplete(e *event.Event, inherited bool) {
+func (u *unknownChats) addComplete(id uint64, e *event.Event, inherited bool) {
 	if inherited {
 		u.inherited[e.Kind]++
 	}
-	if !isUsersEvent(e) {
+	if e.Kind != event.ChatStarted && e.Kind != event.MessageUser {
 		return
 	}
 	u.hasChat = true
-	u.pending = nil
-	id := xxhash.Sum64String(e.Chat)
 	isKnown, seen := u.isKnown[id]
 	if isKnown || len(u.isKnown) >= maxSeenMessages {
 		return
@@ -119,12 +131,12 @@ func (u *unknownChats) addComplete(e *event.Event, inherited bool) {
 	}
 }
 
-func (u *unknownChats) addSkipped(e *event.Event, rejection pendingRejection, idleTimeout time.Duration) {
+func (u *unknownChats) addSkipped(e *event.Event, rejection pendingRejection) {
 	u.skipped[e.Kind]++
+	if len(u.pending) < maxPending {
+		u.pending = append(u.pending, rejection)
+	}
 	if !u.hasChat {
-		if len(u.pending) < maxPending {
-			u.pending = append(u.pending, rejection)
-		}
 		return
 	}
 	id := rejection.chat
@@ -136,9 +148,6 @@ func (u *unknownChats) addSkipped(e *event.Event, rejection pendingRejection, id
 		u.isKnown[id] = false
 		u.strays[e.Kind]++
 		u.greeted[id] = e.Kind == event.MessageBot && !e.Proactive && u.now-u.first > maxReplyDelay
-		if e.Kind == event.MessageUser && u.now-u.first > int64(idleTimeout) {
-			u.newStrays++
-		}
 	}
 }
 
@@ -187,11 +196,6 @@ func (u *unknownChats) warnings(isBrief bool) (list []string) {
 		list = append(list, fmt.Sprintf("in %d of %d chats, events arrive before the event that names the bot, channel and user, so the "+
 			"exporter rejects them; set those fields in each chat's first event, or yield empty for it", u.knownLate, u.known))
 	}
-	// Some users do come back to an old chat. If no user message has inherited, the last warning applies.
-	if u.newStrays >= minStrays && 4*u.newStrays > u.known && u.inherited[event.MessageUser] > 0 {
-		list = append(list, fmt.Sprintf("%d of %d chats begin with a user message that has nothing to inherit from, so the exporter "+
-			"rejects it; %s", u.newStrays, len(u.isKnown), firstEventAdvice))
-	}
 	sharesIDs := u.contradicting[event.MessageUser] > 0
 	for _, kind := range event.Kinds() {
 		if n := u.contradicting[kind]; n >= minStrays && !sharesIDs {
@@ -205,15 +209,11 @@ func (u *unknownChats) warnings(isBrief bool) (list []string) {
 		}
 	}
 	for _, kind := range slices.Sorted(maps.Keys(u.strays)) {
-		if u.strays[kind] < minStrays || u.inherited[kind] > 0 {
+		if min(u.strays[kind], u.skipped[kind]) < minStrays || u.inherited[kind] > 0 {
 			continue
 		}
-		advice := "set chat to the same ID as in the user's messages, or read more messages if those chats are older"
-		if kind == event.MessageUser {
-			advice = firstEventAdvice
-		}
-		list = append(list, fmt.Sprintf("events of type %s never match a chat to inherit from, so the exporter rejects %s; %s",
-			kind, cli.Plural(u.skipped[kind], "event"), advice))
+		list = append(list, fmt.Sprintf("events of type %s never match a chat to inherit from, so the exporter rejects %s; set chat to the "+
+			"same ID as in the user's messages, or read more messages if those chats are older", kind, cli.Plural(u.skipped[kind], "event")))
 	}
 	return list
 }

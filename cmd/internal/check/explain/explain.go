@@ -9,6 +9,7 @@
 package explain
 
 import (
+	"math"
 	"strings"
 	"time"
 
@@ -240,13 +241,18 @@ func (ex *Explainer) closeChat(ended *session.Chat) *openChat {
 	return c
 }
 
-// IdleTimeout returns the idle timeout of a channel. For "", it returns the longest timeout of the channels seen so far.
-func (ex *Explainer) IdleTimeout(channel string) time.Duration {
+// LongestPause returns how long a chat on a channel can be silent and still continue. For "", it covers all channels seen so far.
+// The pause has no limit if users have come back to chats that had timed out.
+func (ex *Explainer) LongestPause(channel string) time.Duration {
 	timeout := ex.timeouts(channel).Idle
-	if channel == "" {
-		for _, s := range ex.allStats {
-			timeout = max(timeout, s.idleTimeout)
+	for _, s := range ex.allStats {
+		if channel != "" && channel != s.channel {
+			continue
 		}
+		if s.resumed > 0 {
+			return math.MaxInt64
+		}
+		timeout = max(timeout, s.idleTimeout)
 	}
 	return timeout
 }

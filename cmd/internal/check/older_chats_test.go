@@ -1,0 +1,137 @@
+package check
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+)
+
+// sampleEvent is one message of a sample. Its fields are a list such as "bot channel".
+type sampleEvent struct {
+	minute             int
+	chat, kind, fields string
+}
+
+const allNames = "bot channel user"
+
+// dialog returns a chat with two turns. The arguments are the fields of its first message and of the other messages.
+func dialog(minute int, chat, first, others string) []sampleEvent {
+	return []sampleEvent{
+		{minute, chat, "message.user", first}, {minute, chat, "message.bot", others},
+		{minute + 1, chat, "message.user", others}, {minute + 1, chat, "message.bot", others},
+	}
+}
+
+// sampleWith returns a valid chat for every ten minutes of a period, merged with further events.
+func sampleWith(minutes int, others string, further []sampleEvent) string {
+	events := slices.Clone(further)
+	for minute := 0; minute < minutes; minute += 10 {
+		events = append(events, dialog(minute, fmt.Sprint("valid", minute), allNames, others)...)
+	}
+	slices.SortStableFunc(events, func(a, b sampleEvent) int { return cmp.Compare(a.minute, b.minute) })
+	var lines strings.Builder
+	for _, e := range events {
+		fmt.Fprintf(&lines, `{"type":%q,"chat":%q,"time":%d`, e.kind, e.chat, 1773050400+60*e.minute)
+		values := map[string]string{"bot": `"shop"`, "channel": `"web"`, "user": `"user of ` + e.chat + `"`, "score": "5"}
+		for name := range strings.FieldsSeq(e.fields) {
+			fmt.Fprintf(&lines, ",%q:%s", name, values[name])
+		}
+		lines.WriteString("}\n")
+	}
+	return lines.String()
+}
+
+// requireTotals checks the numbers of rejected and skipped events, and the exit code, for all formats and with and without --strict.
+func requireTotals(t *testing.T, stdin, args string, rejected, skipped int) {
+	t.Helper()
+	want := fmt.Sprintf(", %d rejected, 0 hints", rejected)
+	if skipped > 0 {
+		want += fmt.Sprintf("; left out %d events? of unknown chats", skipped)
+	}
+	want += fmt.Sprintf("\nexit code %d, error: <nil>\n$", min(rejected, 1))
+	require.Regexp(t, want, transcript(t, stdin, args, ""))
+	require.Regexp(t, want, transcript(t, stdin, args+" --strict", ""))
+	require.Regexp(t, fmt.Sprintf(`(?s)"ok": ?%t.*%s`, rejected == 0, want), transcript(t, stdin, args+" --format=json", ""))
+}
+
+func TestChatThatLacksAFieldFailsInAnySample(t *testing.T) {
+	for _, c := range []struct {
+		name, first, others string
+		rejected            int
+	}{
+		{"no channel in any message", "bot user", "bot user", 4},
+		{"no bot in any message", "channel user", "channel user", 4},
+		{"no user in any message", "bot channel", "bot channel", 2},
+		{"no channel in the first message", "bot user", "", 4},
+		{"no bot in the first message", "channel user", "", 4},
+		{"no user in the first message", "bot channel", "", 2},
+	} {
+		validOthers := allNames
+		if c.others == "" {
+			validOthers = ""
+		}
+		for name, s := range map[string]struct {
+			minutes, start int
+			program        string
+		}{
+			"long": {120, 90, "."}, "short": {10, 5, "."}, "at the start": {120, 0, "."}, "without times": {120, 90, "del(.time)"},
+		} {
+			t.Run(c.name+"/"+name, func(t *testing.T) {
+				sample := sampleWith(s.minutes, validOthers, dialog(s.start, "bad", c.first, c.others))
+				requireTotals(t, sample, "- --mapping.file="+testutil.TempFile(t, "m.jq", s.program), c.rejected, 0)
+			})
+		}
+	}
+}
+
+func TestOnlyChatsThatCanBeOlderThanTheInputAreExcused(t *testing.T) {
+	var long []sampleEvent
+	for minute := 5; minute < 120; minute += 20 {
+		long = append(long, sampleEvent{minute, "old", "message.user", ""})
+	}
+	for name, c := range map[string]struct {
+		events            []sampleEvent
+		rejected, skipped int
+	}{
+		"a chat at the start":          {dialog(0, "old", "", ""), 0, 4},
+		"a chat at the idle timeout":   {dialog(30, "old", "", ""), 0, 4},
+		"a chat after the timeout":     {dialog(31, "bad", "", ""), 4, 0},
+		"an old and a new chat":        {append(dialog(0, "old", "", ""), dialog(60, "bad", "", "")...), 4, 4},
+		"a long chat":                  {long, 0, 6},
+		"a late survey":                {[]sampleEvent{{90, "old", "csat.offered", ""}, {95, "old", "csat.submitted", "score"}}, 0, 2},
+		"a survey with an old time":    {append(dialog(5, "old", "", ""), sampleEvent{-600, "older", "csat.submitted", "score"}), 0, 5},
+		"a late reminder":              {[]sampleEvent{{90, "old", "message.bot", ""}}, 0, 1},
+		"a campaign without a channel": {[]sampleEvent{{90, "bad", "message.bot", "bot user"}}, 1, 0},
+		"a late human agent":           {[]sampleEvent{{90, "old", "message.operator", ""}, {91, "old", "message.user", ""}}, 0, 2},
+		"a user answers an early reply": {
+			[]sampleEvent{{20, "old", "message.bot", "bot channel"}, {45, "old", "message.user", ""}}, 0, 1,
+		},
+		"users come back after a timeout": {
+			[]sampleEvent{{80, "old", "message.user", ""}, {90, "valid0", "message.user", ""}}, 0, 1,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			requireTotals(t, sampleWith(120, "", c.events), "- --mapping.file="+testutil.TempFile(t, "m.jq", "."), c.rejected, c.skipped)
+		})
+	}
+}
+
+func TestEarlierMessagesOfAStreamTellOldChatsFromRejectedChats(t *testing.T) {
+	flags := " --mapping.file=" + testutil.TempFile(t, "m.jq", ".")
+	// The last four messages are the second turn of one chat, and the first turn of a valid chat.
+	end := []sampleEvent{{22, "last", "message.user", allNames}, {22, "last", "message.bot", ""}}
+	valid := serveTeamStream(t, sampleWith(10, "", append(dialog(20, "old", allNames, ""), end...)))
+	requireTotals(t, "", valid+flags+" --last=4", 0, 2)
+	requireTotals(t, "", valid+flags, 0, 0)
+
+	invalid := serveTeamStream(t, sampleWith(10, "", append(dialog(20, "bad", "bot user", ""), end...)))
+	requireTotals(t, "", invalid+flags+" --last=2", 0, 0)
+	requireTotals(t, "", invalid+flags+" --last=4", 2, 0)
+	requireTotals(t, "", invalid+flags, 4, 0)
+}
