@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -78,9 +79,14 @@ type alertmanagerConfig struct {
 	} `yaml:"inhibit_rules"`
 }
 
-func shippedAlertmanagerConfig(t *testing.T) (c alertmanagerConfig) {
+func shippedAlertmanagerConfig(t *testing.T) alertmanagerConfig {
 	t.Helper()
-	b, err := os.ReadFile(deploy + "/alertmanager/alertmanager.yml")
+	return readAlertmanagerConfig(t, deploy+"/alertmanager/alertmanager.yml")
+}
+
+func readAlertmanagerConfig(t *testing.T, path string) (c alertmanagerConfig) {
+	t.Helper()
+	b, err := os.ReadFile(path)
 	require.NoError(t, err)
 	require.NoError(t, yaml.Unmarshal(b, &c))
 	return c
@@ -216,12 +222,39 @@ func TestAlertmanagerDelaysOnlyWarningsOnKPIs(t *testing.T) {
 					want = "30s 5m"
 				case a.Name == "BotSegmentUnhealthy":
 					want = "5m 1h"
-				case slices.Contains(answerQualityAlerts, a.Name):
-					want = "3m 2h"
 				case r.Receiver == "operations":
 					want = "30s 30m"
 				}
 				require.Equal(t, want, r.Wait.String()+" "+r.Interval.String(), "group_wait and group_interval of %s to %s", a.uid(), r.Receiver)
+			}
+		}
+	}
+}
+
+// A new alert waits for group_wait in a new group, and for up to group_interval in a group that any other alert has created.
+func TestAlertmanagerAnnouncesEveryAlertWithin35MinutesExceptOnSegments(t *testing.T) {
+	paths, err := filepath.Glob(deploy + "/alertmanager/*.yml")
+	require.NoError(t, err)
+	require.NotEmpty(t, paths)
+	var alerts []map[string]string
+	for _, cfg := range routingConfigs() {
+		for _, a := range AlertRules(cfg) {
+			if a.Name != "BotSegmentUnhealthy" {
+				alerts = append(alerts, firingLabels(a))
+			}
+		}
+	}
+	for _, path := range paths {
+		root := readAlertmanagerConfig(t, path).Route
+		for _, alert := range alerts {
+			for _, severity := range []string{info, warning, critical} {
+				for _, worsened := range []string{"", "once", "twice"} {
+					alert["severity"] = severity
+					alert["worsened"] = worsened
+					for _, r := range root.deliveries(alert) {
+						require.LessOrEqual(t, time.Duration(max(r.Wait, r.Interval)), 35*time.Minute, "%s: %v to %s", path, alert, r.Receiver)
+					}
+				}
 			}
 		}
 	}

@@ -12,6 +12,7 @@ route:
   receiver: assistant
   group_by: [alertname, cluster, namespace, job, bot]
   group_wait: 30s
+  # A new alert also waits for the interval if its group already exists, even if the group has only silenced or inhibited alerts.
   group_interval: 5m
   repeat_interval: 12h
   routes:
@@ -40,12 +41,12 @@ route:
           group_wait: 3m
           group_interval: 30m
           routes:
-            # Bad answers show in all three alerts, hours apart. A worsening does not wait for their next update.
+            # Bad answers show in all three alerts, hours apart.
             - matchers: ['alertname=~"BotCSATDropped|BotNegativeFeedbackHigh|BotEvaluationScoreDropped"']
               group_by: [cluster, namespace, job, bot]
               routes:
+                # Each route has its own groups, so a worsening does not wait for the next update of the other alerts.
                 - matchers: ['worsened=""']
-                  group_interval: 2h
             # The alerts on the help desk form one group, and the alerts on a broken survey form another.
             - matchers: ['alertname=~"BotEventsMissing|BotHandoverWaitLong|BotHandoverUnanswered|BotCSATResponseCollapsed"']
               group_by: [module, cluster, namespace, job, bot]

@@ -93,7 +93,6 @@ route:
               group_by: [cluster, namespace, job, bot]
               routes:
                 - matchers: ['worsened=""']
-                  group_interval: 2h
             - matchers: ['alertname=~"BotEventsMissing|BotHandoverWaitLong|BotHandoverUnanswered|BotCSATResponseCollapsed"']
               group_by: [module, cluster, namespace, job, bot]
     - receiver: assistant

@@ -129,7 +129,11 @@ func (i companyIncident) check(t *testing.T, sent []notification) {
 	late := describeAlerts(afterFix(first, i.until))
 	fmt.Printf("| %s | %s | %d | %s |\n", i.name, formatMinutes(delay), len(sent), late)
 	assert.Less(t, i.from+delay, i.until, "%s: minute of the first notification", i.name)
-	assert.LessOrEqual(t, len(sent), 20, "%s: notifications", i.name)
+	limit := 20
+	if i.alerts == "CSATDropped" { // three alerts on three channels start and end hours apart
+		limit = 30
+	}
+	assert.LessOrEqual(t, len(sent), limit, "%s: notifications", i.name)
 	checkGoal(t, late == "", false, i.name+": "+late)
 }
 

@@ -40,6 +40,19 @@ func TestThreeDaysOfBadAnswersSendFewNotifications(t *testing.T) {
 	assert.True(t, sends(fired, "CSAT", lasting(35*hour, 5))(sent), "a worsening must not wait for the group")
 }
 
+func TestShortAlertInAnExistingGroupIsAnnounced(t *testing.T) {
+	alert := func(name string, p period) promtest.Alert {
+		set := labels.FromStrings("alertname", name, "channel", "web", "severity", "warning", "baseline", "learned")
+		return promtest.Alert{Name: name, Labels: set, From: timeOf(p.from), Until: timeOf(p.until)}
+	}
+	for start := 1; start <= 2*hour; start++ {
+		alerts := []promtest.Alert{alert("BotCSATDropped", days(0, 1)), alert("BotEvaluationScoreDropped", lasting(start, 40))}
+		sent := notify(t, alerts, lasting(0, 4*hour))
+		isAnnounced := slices.ContainsFunc(sent, func(n notification) bool { return n.added.hasName("Evaluation") && n.minute <= start+35 })
+		require.True(t, isAnnounced, "alert from minute %d: %s", start, timeline(sent))
+	}
+}
+
 func TestDocumentedSettingPagesForAnLLMOutage(t *testing.T) {
 	testutil.Slow(t)
 	manual, err := os.ReadFile("../../../deploy/docs/how-to/tune-alerts.md")

@@ -52,7 +52,7 @@ func TestAlertDrill(t *testing.T) {
 	alertmanager := proctest.Listening(program(proctest.Tool(t, "ALERTMANAGER"), "--storage.path="+dir+"/alerts", "--web.listen-address="+host+":0",
 		"--cluster.listen-address=", "--config.file="+put(filepath.Join(deploy, "alertmanager/alertmanager.yml"), "alertmanager.yml",
 			"group_wait: 30s", "group_wait: 1s", "group_wait: 3m", "group_wait: 10s", "group_interval: 5m", "group_interval: 5s",
-			"group_interval: 30m", "group_interval: 5s", "group_interval: 2h", "group_interval: 5s",
+			"group_interval: 30m", "group_interval: 5s",
 			"- name: assistant\n", "- name: assistant"+webhook, "- name: operations\n", "- name: operations"+webhook)))
 
 	succeeds(t, root, "go", "run", "./cmd/bot-dashboards", "generate", "--out="+dir, "--config=deploy/test/deploytest/testdata/drill.yml")
