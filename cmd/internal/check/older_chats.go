@@ -61,12 +61,19 @@ func (c *checker) newChats() map[uint64]bool {
 	for _, p := range u.pending {
 		isMessage := p.kind == event.MessageUser || p.kind == event.MessageBot
 		neverInherits := isMessage && !u.hasInherited[p.shape]
-		isLate := p.kind == event.MessageUser && u.appearedAt[p.chat] > c.explainer.LongestPause(p.channel)
-		if neverInherits || isLate {
+		isLate, usersReturn := c.isLate(&p)
+		if neverInherits || isLate && !usersReturn {
 			isNew[p.chat] = true
 		}
 	}
 	return isNew
+}
+
+// isLate reports whether a user writes in a chat that appeared after all older chats had timed out, and whether other users have come
+// back after a timeout.
+func (c *checker) isLate(p *pendingRejection) (isLate, usersReturn bool) {
+	timeout, usersReturn := c.explainer.IdleTimeout(p.channel)
+	return p.kind == event.MessageUser && c.trial.unknown.appearedAt[p.chat] > timeout, usersReturn
 }
 
 // rejectPending rejects the skipped events at the end of the input, unless older chats explain them.
@@ -80,6 +87,9 @@ func (c *checker) rejectPending() {
 	u := &c.trial.unknown
 	for _, p := range u.pending {
 		if !lacksChats && !isNew[p.chat] {
+			if isLate, _ := c.isLate(&p); isLate {
+				u.late[p.chat] = true
+			}
 			continue
 		}
 		u.skipped[p.kind]--

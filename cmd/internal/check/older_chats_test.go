@@ -122,6 +122,18 @@ func TestOnlyChatsThatCanBeOlderThanTheInputAreExcused(t *testing.T) {
 	}
 }
 
+func TestManyLateChatsCauseAWarningIfUsersComeBack(t *testing.T) {
+	const warning = "chats begin with a user message that has nothing to inherit from"
+	args := "- --mapping.file=" + testutil.TempFile(t, "m.jq", ".")
+	events := []sampleEvent{{90, "valid0", "message.user", ""}}
+	for i := range 3 {
+		events = append(events, dialog(40+i, fmt.Sprint("doubtful", i), "", "")...)
+	}
+	require.NotContains(t, transcript(t, sampleWith(120, "", events), args, ""), warning)
+	events = append(events, dialog(50, "one too many", "", "")...)
+	require.Contains(t, transcript(t, sampleWith(120, "", events), args, ""), "4 "+warning)
+}
+
 func TestEarlierMessagesOfAStreamTellOldChatsFromRejectedChats(t *testing.T) {
 	flags := " --mapping.file=" + testutil.TempFile(t, "m.jq", ".")
 	// The last four messages are the second turn of one chat, and the first turn of a valid chat.

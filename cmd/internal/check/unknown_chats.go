@@ -22,6 +22,7 @@ type unknownChats struct {
 	pending []pendingRejection // rejections that count unless their chats can have begun before the input
 
 	hasInherited map[shape]bool
+	late         map[uint64]bool          // the chats that are excused only because their users may have come back after a timeout
 	appearedAt   map[uint64]time.Duration // of each chat's first event, from the start of the input; 0 if that event is a follow-up
 
 	skipped, inherited map[event.Kind]int
@@ -62,7 +63,7 @@ const (
 func newUnknownChats() unknownChats {
 	return unknownChats{skipped: map[event.Kind]int{}, inherited: map[event.Kind]int{}, strays: map[event.Kind]int{},
 		contradicting: map[event.Kind]int{}, isKnown: map[uint64]bool{}, greeted: map[uint64]bool{}, missing: map[string]bool{},
-		skippedAt: map[uint64]int64{}, hasInherited: map[shape]bool{}, appearedAt: map[uint64]time.Duration{}}
+		skippedAt: map[uint64]int64{}, hasInherited: map[shape]bool{}, appearedAt: map[uint64]time.Duration{}, late: map[uint64]bool{}}
 }
 
 // inherit completes a valid event, even if the filter will exclude it. If that fails, it either adds a rejection or skips the event.
@@ -195,6 +196,10 @@ func (u *unknownChats) warnings(isBrief bool) (list []string) {
 	if mostAreKnownLate || u.knownAfterGreeting >= minStrays {
 		list = append(list, fmt.Sprintf("in %d of %d chats, events arrive before the event that names the bot, channel and user, so the "+
 			"exporter rejects them; set those fields in each chat's first event, or yield empty for it", u.knownLate, u.known))
+	}
+	if len(u.late) >= minStrays && 4*len(u.late) > u.known {
+		list = append(list, fmt.Sprintf("%d chats begin with a user message that has nothing to inherit from, so the exporter rejects "+
+			"them unless their users have come back to older chats; set bot, channel and user in each chat's first event", len(u.late)))
 	}
 	sharesIDs := u.contradicting[event.MessageUser] > 0
 	for _, kind := range event.Kinds() {

@@ -9,7 +9,6 @@
 package explain
 
 import (
-	"math"
 	"strings"
 	"time"
 
@@ -241,18 +240,15 @@ func (ex *Explainer) closeChat(ended *session.Chat) *openChat {
 	return c
 }
 
-// LongestPause returns how long a chat on a channel can be silent and still continue. For "", it covers all channels seen so far.
-// The pause has no limit if users have come back to chats that had timed out.
-func (ex *Explainer) LongestPause(channel string) time.Duration {
-	timeout := ex.timeouts(channel).Idle
+// IdleTimeout returns the idle timeout of a channel, and whether users have come back to chats that had timed out. For "", it covers
+// all channels seen so far.
+func (ex *Explainer) IdleTimeout(channel string) (timeout time.Duration, usersReturn bool) {
+	timeout = ex.timeouts(channel).Idle
 	for _, s := range ex.allStats {
-		if channel != "" && channel != s.channel {
-			continue
+		if channel == "" || channel == s.channel {
+			timeout = max(timeout, s.idleTimeout)
+			usersReturn = usersReturn || s.resumed > 0
 		}
-		if s.resumed > 0 {
-			return math.MaxInt64
-		}
-		timeout = max(timeout, s.idleTimeout)
 	}
-	return timeout
+	return timeout, usersReturn
 }
