@@ -83,13 +83,17 @@ func (d *serverProcess) kpis() string {
 	for line := range strings.Lines(text) {
 		name := strings.TrimPrefix(strings.TrimPrefix(line, "# HELP "), "# TYPE ")
 		followsClock := strings.Contains(name, "_oldest_") || strings.HasPrefix(name, "bot_silence_")
+		mayReset := monthMayEnd && strings.HasPrefix(name, "bot_llm_month_")
 		isOutsideState := strings.HasPrefix(name, "bot_exporter_") || strings.HasPrefix(name, "bot_incident_cause_info")
-		if strings.HasPrefix(name, "bot_") && !isOutsideState && !followsClock {
+		if strings.HasPrefix(name, "bot_") && !isOutsideState && !followsClock && !mayReset {
 			b.WriteString(line)
 		}
 	}
 	return b.String()
 }
+
+// monthMayEnd reports whether a month can end in UTC before the tests time out.
+var monthMayEnd = time.Now().UTC().Month() != time.Now().UTC().Add(time.Hour).Month()
 
 // startBroker starts a NATS server with an empty event stream.
 func startBroker(t *testing.T) (url string, nc *nats.Conn) {
