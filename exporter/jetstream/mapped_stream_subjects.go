@@ -40,11 +40,9 @@ func (s *Source) addSubjects(ctx context.Context, c jetstream.StreamConfig) bool
 		return false
 	}
 	added := s.newSubjects(&c)
-	if len(added) == 0 {
+	mayHaveBeenRemoved := len(s.appliedSubjects(&c)) == 0
+	if len(added) == 0 || mayHaveBeenRemoved {
 		s.markSubjectsApplied()
-		return false
-	}
-	if len(s.appliedSubjects(&c)) == 0 { // An administrator may have removed these subjects.
 		return false
 	}
 	c.Subjects = canonical(slices.Concat(c.Subjects, added))

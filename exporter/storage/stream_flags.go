@@ -10,7 +10,7 @@ const (
 // StreamFlags holds the last values of the flags that configure the stream, except for changes that have not been applied yet.
 type StreamFlags struct {
 	Subjects []string         `json:"subjects"`
-	Limits   map[string]int64 `json:"limits"` // by flag
+	Limits   map[string]int64 `json:"limits"` // by flag; never nil
 }
 
 // StreamFlags returns the flags last saved by SaveStreamFlags, or false if they cannot be read.
@@ -20,7 +20,7 @@ func (s *Store) StreamFlags() (StreamFlags, bool) {
 	if err != nil || json.Unmarshal(b, &flags) != nil {
 		return StreamFlags{}, false
 	}
-	return flags, true
+	return flags, flags.Limits != nil
 }
 
 // SaveStreamFlags saves the flags for the next process. It may run concurrently with Save.

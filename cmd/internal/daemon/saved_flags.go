@@ -18,23 +18,22 @@ type savedFlags struct {
 	flags storage.StreamFlags
 }
 
-// loadSavedFlags reads the flags of the previous start. If they are unknown, the limits count as unchanged, because applying a limit
-// can delete messages.
+// loadSavedFlags reads the flags of earlier starts. If they are unknown, the limits count as unchanged, because applying a limit can
+// delete messages. A start that omits a flag keeps its saved value, because the flag may have been forgotten.
 func (d *daemon) loadSavedFlags(store *storage.Store, at stream.Position) *savedFlags {
-	previous, isKnown := store.StreamFlags()
-	if !isKnown {
-		previous.Subjects = at.Subjects
+	flags, isKnown := store.StreamFlags()
+	s := &savedFlags{store: store, log: d.log.Logger, flags: flags}
+	if isKnown {
+		return s
 	}
-	limits := map[string]int64{}
+	s.flags = storage.StreamFlags{Subjects: at.Subjects, Limits: map[string]int64{}}
 	for _, l := range d.limits {
-		if value, wasSet := previous.Limits[l.flag]; wasSet {
-			limits[l.flag] = value
-		} else if !isKnown {
-			limits[l.flag] = l.value
-		}
+		s.flags.Limits[l.flag] = l.value
 	}
-	s := &savedFlags{store: store, log: d.log.Logger, flags: storage.StreamFlags{Subjects: previous.Subjects, Limits: limits}}
-	s.save()
+	mayHaveForgottenFlags := d.source.HasMapping() && !d.source.Foreign
+	if !mayHaveForgottenFlags {
+		s.save()
+	}
 	return s
 }
 

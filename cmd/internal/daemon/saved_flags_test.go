@@ -67,7 +67,7 @@ func (tm embeddedTeam) restart(flags string, edits ...func(*nats.StreamConfig)) 
 	for _, edit := range edits {
 		editStream(tm.t, js, "TEAM", edit)
 	}
-	return info, d.logged.lines("only when you change it")
+	return info, d.logged.lines("is not applied to a stream with a mapping")
 }
 
 func TestLimitsApplyToAMappedStreamOnlyWhenTheirFlagsChange(t *testing.T) {
@@ -79,6 +79,7 @@ func TestLimitsApplyToAMappedStreamOnlyWhenTheirFlagsChange(t *testing.T) {
 	require.EqualValues(t, 2<<20, info.Config.MaxBytes)
 	require.Empty(t, warnings)
 
+	tm.restart(mapping) // A flag that was left out once has not changed.
 	for name, flags := range testutil.SampleMap(1, map[string]string{"mapping": mapping + limits, "kept mapping": limits}) {
 		info, warnings = tm.restart(flags)
 		require.Equal(t, 20*oneDay, info.Config.MaxAge, name)
@@ -96,12 +97,13 @@ func TestLimitThatMayBeUnchangedDeletesNothingAndWarnsAtEveryStart(t *testing.T)
 	mapping := mappingFlag(t)
 	tm := startEmbeddedTeam(t, mapping)
 	forgetFlags(t, tm.dir)
+	tm.restart("") // A start without the mapping says nothing about the usual flags.
 	for range 2 {
 		info, warnings := tm.restart(mapping + " --nats.create-max-age=7d")
 		require.EqualValues(t, 1, info.State.Msgs)
 		require.Equal(t, 60*oneDay, info.Config.MaxAge)
-		require.Equal(t, []string{`WARN msg="--nats.create-max-age is not applied, because with a mapping it applies only when you change it" ` +
-			`advice="stream TEAM already exists and keeps events for 60d; to change that, run nats stream edit TEAM --no-ack --max-age=1w"`}, warnings)
+		require.Equal(t, []string{`WARN msg="--nats.create-max-age is not applied to a stream with a mapping, because the value is unchanged ` +
+			`or the previous value is unknown" advice="stream TEAM already exists and keeps events for 60d; to change that, run nats stream edit TEAM --no-ack --max-age=1w"`}, warnings)
 	}
 	info, _ := tm.restart(mapping + " --nats.create-max-age=6d")
 	assert.Equal(t, 6*oneDay, info.Config.MaxAge)
@@ -138,14 +140,11 @@ func (tm *team) startWithSubjects(subjects string) string {
 }
 
 func TestSubjectThatAnAdministratorRemovedStaysRemoved(t *testing.T) {
-	for name, c := range testutil.SampleMap(2, map[string]struct {
-		forgetsFlags, hasNewDirectory, lacksMetadata bool
-		want                                         string
-	}{
-		"restart":                      {want: "a.> advice=stored_subjects"},
-		"upgrade":                      {forgetsFlags: true, lacksMetadata: true, want: "a.> advice=stored_subjects"},
-		"new directory":                {hasNewDirectory: true, want: "a.> advice=stored_subjects"},
-		"new directory for old stream": {hasNewDirectory: true, lacksMetadata: true, want: "a.> advice=subjects"},
+	for name, c := range testutil.SampleMap(2, map[string]struct{ forgetsFlags, hasNewDirectory, lacksMetadata bool }{
+		"restart":                      {},
+		"upgrade":                      {forgetsFlags: true, lacksMetadata: true},
+		"new directory":                {hasNewDirectory: true},
+		"new directory for old stream": {hasNewDirectory: true, lacksMetadata: true},
 	}) {
 		t.Run(name, func(t *testing.T) {
 			tm := startTeam(t)
@@ -164,9 +163,10 @@ func TestSubjectThatAnAdministratorRemovedStaysRemoved(t *testing.T) {
 				tm.dir = t.TempDir()
 			}
 			for range 2 {
-				require.Equal(t, c.want, tm.startWithSubjects("a.>,b.>"))
+				require.Equal(t, "a.> advice=stored_subjects", tm.startWithSubjects("a.>,b.>"))
 				require.Equal(t, edited, streamInfo(t, tm.js, "TEAM").Config)
 			}
+			require.Equal(t, "a.> c.> advice=stored_subjects", tm.startWithSubjects("a.>,b.>,c.>"))
 		})
 	}
 }

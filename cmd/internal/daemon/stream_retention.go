@@ -163,7 +163,8 @@ func (c *limitChanger) change(ctx context.Context, l streamLimit, saved stream.P
 		return nil
 	}
 	if c.source.HasMapping() && c.flags.hasLimit(l) {
-		c.log.Warn(l.flag+" is not applied, because with a mapping it applies only when you change it", "advice", l.advice(r))
+		c.log.Warn(l.flag+" is not applied to a stream with a mapping, because the value is unchanged or the previous value is unknown",
+			"advice", l.advice(r))
 		return nil
 	}
 	if r.Exceeds(l.maxBytes) && c.usage().HighestRatio() <= self.StorageWarningRatio {
