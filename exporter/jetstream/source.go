@@ -35,6 +35,8 @@ type Options struct {
 	KeepsMapping func() bool
 	// MappedSubjects are the subjects that the checkpoint's mapping has read. If they are set, Subjects is only a default.
 	MappedSubjects []string
+	// PrefersSubjects limits MappedSubjects to a stream that stores none of the Subjects.
+	PrefersSubjects bool
 
 	StaleConsumer string // consumer that an earlier process may have left behind; the first Open deletes it
 	// OnCreateConsumer, if set, is called with each consumer's name before the consumer is created. The

@@ -35,7 +35,8 @@ func (s *Source) wantedFilter(c *jetstream.StreamConfig) []string {
 		return s.filter
 	}
 	lacksDefault := !HasSources(c) && matchesNothing(s.filter, StoredSubjects(c))
-	if lacksDefault || coversAll(mapped, s.filter) {
+	includesDefault := !s.opts.PrefersSubjects && coversAll(mapped, s.filter)
+	if lacksDefault || includesDefault {
 		return canonical(mapped)
 	}
 	return s.filter

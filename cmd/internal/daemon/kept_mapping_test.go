@@ -128,3 +128,13 @@ func TestTeamThatHasMovedToTheExportersFormatIsCounted(t *testing.T) {
 		})
 	}
 }
+
+func TestResetMovesATeamToTheDefaultSubjects(t *testing.T) {
+	tm := startTeam(t).withStream("bot.events.>")
+	tm.publish()
+	tm.count("")
+	tm.mapping = ""
+	tm.publish()
+	tm.publishEvent("bot.events.a.web")
+	require.Equal(t, [3]float64{1, 0, 0}, tm.count("--on-stream-mismatch=reset"))
+}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -21,6 +22,7 @@ func (d *daemon) resolveMapping(eng *engine.Engine) {
 	if d.subjectsAreSet || at.Stream != d.source.Stream {
 		return
 	}
+	d.source.PrefersSubjects = d.cfg.OnMismatch == config.Reset // The user may want a recount of the default subjects.
 	d.source.MappedSubjects = at.Subjects
 	if len(at.Subjects) == 0 {
 		d.source.MappedSubjects = []string{">"}

@@ -36,7 +36,8 @@ func (d *daemon) newStreamReader(eng *engine.Engine) *streamReader {
 		engine: eng, nats: d.nats, maxMessages: maxReportMessages,
 		source: jetstream.Options{
 			API: d.source.API, Stream: d.source.Stream, Subjects: d.source.Subjects,
-			Foreign: d.source.Foreign, KeepsMapping: d.source.KeepsMapping, MappedSubjects: d.source.MappedSubjects,
+			Foreign: d.source.Foreign, KeepsMapping: d.source.KeepsMapping,
+			MappedSubjects: d.source.MappedSubjects, PrefersSubjects: d.source.PrefersSubjects,
 		},
 	}
 	s.nats.Name = "bot-exporter /report"
