@@ -3,6 +3,7 @@ package check
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/nats-io/nats.go"
@@ -23,6 +24,9 @@ var followUps = []event.Kind{
 
 // maxLoneFollowUps is how many follow-ups an input may have without any chat. More suggest that the bot's messages are missing.
 const maxLoneFollowUps = 10
+
+// maxLateShare is how many late chats an input may have for each known chat.
+const maxLateShare = 0.05
 
 func (c *checker) hasPending() bool {
 	return c.trial != nil && len(c.trial.unknown.pending) > 0
@@ -50,23 +54,33 @@ func (c *checker) readOlderMessages(ctx context.Context, nc *nats.Conn, source j
 	})
 }
 
-// newChats returns the chats whose skipped messages cannot belong to a chat from before the input. Either no message of their shape
-// inherits anywhere in the input, or the user writes in a chat that appeared after all older chats had timed out.
+// newChats returns the chats whose skipped messages cannot belong to a chat from before the input.
 func (c *checker) newChats() map[uint64]bool {
 	u := &c.trial.unknown
 	if u.isMostlyUnsorted() { // The order is at fault, and has its own warning.
 		return nil
 	}
 	isNew := map[uint64]bool{}
+	late := map[uint64]bool{}
 	for _, p := range u.pending {
-		isMessage := p.kind == event.MessageUser || p.kind == event.MessageBot
-		neverInherits := isMessage && !u.hasInherited[p.shape]
-		isLate, usersReturn := c.isLate(&p)
-		if neverInherits || isLate && !usersReturn {
+		if u.lacksUsualFields(p.shape) {
 			isNew[p.chat] = true
 		}
+		if isLate, usersReturn := c.isLate(&p); isLate && !usersReturn {
+			late[p.chat] = true
+		}
+	}
+	// A few late chats are normal. They may have waited for a human agent, or use a channel with a longer timeout.
+	if len(late) >= minStrays && float64(len(late)) > maxLateShare*float64(u.known) {
+		maps.Copy(isNew, late)
 	}
 	return isNew
+}
+
+// lacksUsualFields reports whether a message has a shape that no message has in the chats whose start the input contains.
+func (u *unknownChats) lacksUsualFields(s shape) bool {
+	isMessage := s.kind == event.MessageUser || s.kind == event.MessageBot
+	return isMessage && u.followsStart[s.kind] && !u.isValid[s]
 }
 
 // isLate reports whether a user writes in a chat that appeared after all older chats had timed out, and whether other users have come

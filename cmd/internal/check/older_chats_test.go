@@ -28,6 +28,13 @@ func dialog(minute int, chat, first, others string) []sampleEvent {
 	}
 }
 
+func namelessChats(minute, n int) (events []sampleEvent) {
+	for i := range n {
+		events = append(events, dialog(minute, fmt.Sprint("nameless", i), "", "")...)
+	}
+	return events
+}
+
 // sampleWith returns a valid chat for every ten minutes of a period, merged with further events.
 func sampleWith(minutes int, others string, further []sampleEvent) string {
 	events := slices.Clone(further)
@@ -99,21 +106,22 @@ func TestOnlyChatsThatCanBeOlderThanTheInputAreExcused(t *testing.T) {
 		events            []sampleEvent
 		rejected, skipped int
 	}{
-		"a chat at the start":          {dialog(0, "old", "", ""), 0, 4},
-		"a chat at the idle timeout":   {dialog(30, "old", "", ""), 0, 4},
-		"a chat after the timeout":     {dialog(31, "bad", "", ""), 4, 0},
-		"an old and a new chat":        {append(dialog(0, "old", "", ""), dialog(60, "bad", "", "")...), 4, 4},
-		"a long chat":                  {long, 0, 6},
-		"a late survey":                {[]sampleEvent{{90, "old", "csat.offered", ""}, {95, "old", "csat.submitted", "score"}}, 0, 2},
-		"a survey with an old time":    {append(dialog(5, "old", "", ""), sampleEvent{-600, "older", "csat.submitted", "score"}), 0, 5},
-		"a late reminder":              {[]sampleEvent{{90, "old", "message.bot", ""}}, 0, 1},
-		"a campaign without a channel": {[]sampleEvent{{90, "bad", "message.bot", "bot user"}}, 1, 0},
-		"a late human agent":           {[]sampleEvent{{90, "old", "message.operator", ""}, {91, "old", "message.user", ""}}, 0, 2},
+		"a chat at the start":           {dialog(0, "old", "", ""), 0, 4},
+		"three chats at the timeout":    {namelessChats(30, 3), 0, 12},
+		"two chats after the timeout":   {namelessChats(31, 2), 0, 8},
+		"three chats after the timeout": {namelessChats(31, 3), 12, 0},
+		"an old chat and new chats":     {append(dialog(0, "old", "", ""), namelessChats(60, 3)...), 12, 4},
+		"a long chat":                   {long, 0, 6},
+		"a late survey":                 {[]sampleEvent{{90, "old", "csat.offered", ""}, {95, "old", "csat.submitted", "score"}}, 0, 2},
+		"a survey with an old time":     {append(dialog(5, "old", "", ""), sampleEvent{-600, "older", "csat.submitted", "score"}), 0, 5},
+		"a late reminder":               {[]sampleEvent{{90, "old", "message.bot", ""}}, 0, 1},
+		"a campaign without a channel":  {[]sampleEvent{{90, "bad", "message.bot", "bot user"}}, 1, 0},
+		"a late human agent":            {[]sampleEvent{{90, "old", "message.operator", ""}, {91, "old", "message.user", ""}}, 0, 2},
 		"a user answers an early reply": {
 			[]sampleEvent{{20, "old", "message.bot", "bot channel"}, {45, "old", "message.user", ""}}, 0, 1,
 		},
 		"users come back after a timeout": {
-			[]sampleEvent{{80, "old", "message.user", ""}, {90, "valid0", "message.user", ""}}, 0, 1,
+			append(namelessChats(80, 3), sampleEvent{90, "valid0", "message.user", ""}), 0, 12,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -122,13 +130,21 @@ func TestOnlyChatsThatCanBeOlderThanTheInputAreExcused(t *testing.T) {
 	}
 }
 
+func TestFewLateChatsAmongManyAreExcused(t *testing.T) {
+	args := "- --mapping.file=" + testutil.TempFile(t, "m.jq", ".")
+	requireTotals(t, sampleWith(600, "", namelessChats(40, 3)), args, 0, 12)
+	requireTotals(t, sampleWith(600, "", namelessChats(40, 4)), args, 16, 0)
+}
+
+func TestSampleInWhichNoNewChatHasContinuedExcusesOldChats(t *testing.T) {
+	events := append(namelessChats(0, 3), sampleEvent{0, "new", "message.user", allNames})
+	requireTotals(t, sampleWith(0, "", events), "- --mapping.file="+testutil.TempFile(t, "m.jq", "."), 0, 12)
+}
+
 func TestManyLateChatsCauseAWarningIfUsersComeBack(t *testing.T) {
 	const warning = "chats begin with a user message that has nothing to inherit from"
 	args := "- --mapping.file=" + testutil.TempFile(t, "m.jq", ".")
-	events := []sampleEvent{{90, "valid0", "message.user", ""}}
-	for i := range 3 {
-		events = append(events, dialog(40+i, fmt.Sprint("doubtful", i), "", "")...)
-	}
+	events := append(namelessChats(40, 3), sampleEvent{90, "valid0", "message.user", ""})
 	require.NotContains(t, transcript(t, sampleWith(120, "", events), args, ""), warning)
 	events = append(events, dialog(50, "one too many", "", "")...)
 	require.Contains(t, transcript(t, sampleWith(120, "", events), args, ""), "4 "+warning)

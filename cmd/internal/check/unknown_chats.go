@@ -21,8 +21,9 @@ type unknownChats struct {
 	hasChat bool               // a user's event was complete, so the mapping does name the bot, the channel and the user
 	pending []pendingRejection // rejections that count unless their chats can have begun before the input
 
-	hasInherited map[shape]bool
-	late         map[uint64]bool          // the chats that are excused only because their users may have come back after a timeout
+	isValid      map[shape]bool           // the shapes of the events that were complete or could inherit
+	followsStart map[event.Kind]bool      // the types of the valid events that came after their chat's start
+	late         map[uint64]bool          // the excused chats that appeared after all older chats had timed out
 	appearedAt   map[uint64]time.Duration // of each chat's first event, from the start of the input; 0 if that event is a follow-up
 
 	skipped, inherited map[event.Kind]int
@@ -63,7 +64,8 @@ const (
 func newUnknownChats() unknownChats {
 	return unknownChats{skipped: map[event.Kind]int{}, inherited: map[event.Kind]int{}, strays: map[event.Kind]int{},
 		contradicting: map[event.Kind]int{}, isKnown: map[uint64]bool{}, greeted: map[uint64]bool{}, missing: map[string]bool{},
-		skippedAt: map[uint64]int64{}, hasInherited: map[shape]bool{}, appearedAt: map[uint64]time.Duration{}, late: map[uint64]bool{}}
+		skippedAt: map[uint64]int64{}, isValid: map[shape]bool{}, followsStart: map[event.Kind]bool{},
+		appearedAt: map[uint64]time.Duration{}, late: map[uint64]bool{}}
 }
 
 // inherit completes a valid event, even if the filter will exclude it. If that fails, it either adds a rejection or skips the event.
@@ -77,7 +79,10 @@ func (c *checker) inherit(where position, m eventfile.Message, e *event.Event, h
 	c.explainer.Inherit(u.now, e)
 	reject := e.Incomplete()
 	if reject == nil {
-		u.hasInherited[before] = true
+		u.isValid[before] = true
+		if u.isKnown[id] {
+			u.followsStart[e.Kind] = true
+		}
 		u.addComplete(id, e, inherits)
 		return hints, false
 	}
