@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // deleteChecks are the go commands that must succeed after a module is deleted. They include
@@ -39,6 +41,9 @@ func TestDelete(t *testing.T) {
 	}
 	for _, m := range []string{"handover", "topics"} { // the modules that other code refers to most
 		t.Run(m, func(t *testing.T) {
+			if m != "handover" {
+				testutil.Nightly(t)
+			}
 			dir := t.TempDir()
 			own := regexp.MustCompile(`^(collectors|dashboards|dashboards/rules)/(testdata/)?` + m + `(_test)?\.(go|txtar)$`)
 			line := regexp.MustCompile(`(?im)^\s*(new` + m + `\(d\),|` + m + `Module\(\),)$\n`)

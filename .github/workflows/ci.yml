@@ -124,8 +124,12 @@ jobs:
   # These checks do not run as root, so they could not build their tools in the directories that the job above creates.
   long-checks:
     if: github.event_name == 'schedule'
+    strategy:
+      fail-fast: false
+      matrix:
+        command: [SKIP_NIGHTLY= bash .ci/run slow, make check-upgrade, make check-why, make check-alerts]
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -136,9 +140,7 @@ jobs:
           go-version: "1.26"
           check-latest: true
           cache-dependency-path: .tools/*/go.sum
-      - run: make check-upgrade
-      - run: make check-why
-      - run: make check-alerts
+      - run: ${{ matrix.command }}
 
   release:
     if: startsWith(github.ref, 'refs/tags/v')

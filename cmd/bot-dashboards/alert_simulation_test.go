@@ -282,11 +282,14 @@ func TestOutagesAreNoticed(t *testing.T) {
 		days = 16
 		alerts = slices.DeleteFunc(alerts, func(a *rules.Alert) bool { return a.Name != "BotSilent" && a.Name != "BotTrafficStopped" })
 	}
+	isLeftOut := func(bot string) bool {
+		return testing.Short() && bot != "small" || testutil.SkipsNightly() && bot == "busy"
+	}
 	length := time.Duration(days) * oneDay
 	server := promtest.Server{From: simulationStart.Add(2 * oneWeek), Until: simulationStart.Add(length), Interval: 5 * time.Minute}
 	var sent []notification
 	for name := range chatsPerHourByBot {
-		if testing.Short() && name != "small" {
+		if isLeftOut(name) {
 			continue
 		}
 		var incidents []string
@@ -311,7 +314,7 @@ func TestOutagesAreNoticed(t *testing.T) {
 		}
 	}
 	for _, o := range outages {
-		if o.day >= days || testing.Short() && o.bot != "small" {
+		if o.day >= days || isLeftOut(o.bot) {
 			continue
 		}
 		i := slices.IndexFunc(sent, func(m notification) bool {

@@ -119,6 +119,9 @@ func TestLinkOfTheFirstNotificationShowsTheIncident(t *testing.T) {
 		}
 		for size, perHour := range sizes {
 			t.Run(key+" "+size, func(t *testing.T) {
+				if size == "busy" {
+					testutil.Nightly(t)
+				}
 				t.Parallel()
 				name, module, _ := strings.Cut(key, " ")
 				board := boards[slices.IndexFunc(boards, func(d dashboards.Dashboard) bool { return d.UID == collectors.DashboardOf(module) })]

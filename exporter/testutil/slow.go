@@ -18,3 +18,15 @@ func Slow(t testing.TB) {
 		t.Skip("slow test: run it with make check")
 	}
 }
+
+// Nightly skips one of the longest variants of a test if SKIP_NIGHTLY is set, as it is when CI checks a commit. Another variant of
+// the same test must run in any case.
+func Nightly(t testing.TB) {
+	t.Helper()
+	if SkipsNightly() {
+		t.Skip("long variant: run it with make check")
+	}
+}
+
+// SkipsNightly reports whether the longest variants of the tests are left to the nightly workflow.
+func SkipsNightly() bool { return os.Getenv("SKIP_NIGHTLY") != "" }

@@ -74,6 +74,9 @@ func TestReportWhyAndVerdictFindTheDemoStory(t *testing.T) {
 			if testing.Short() && seed > 0 {
 				t.Skip("the other days run the same code on other dates: run them with make check")
 			}
+			if seed > 0 {
+				testutil.Nightly(t)
+			}
 			zone, err := time.LoadLocation(c.zone)
 			require.NoError(t, err)
 			now, err := time.ParseInLocation(time.DateTime, c.now, zone)
