@@ -66,6 +66,9 @@ func TestReportWhyAndVerdictAgreeOnDaysOff(t *testing.T) {
 		"Monday and Tuesday":         {4, 180},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "Friday and Saturday" {
+				testutil.Nightly(t)
+			}
 			t.Parallel()
 			days := func(first, last int) []string {
 				return []string{fmt.Sprintf("--from=2026-11-%02d", c.firstDate+first), fmt.Sprintf("--to=2026-11-%02d", c.firstDate+last)}

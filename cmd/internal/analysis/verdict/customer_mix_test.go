@@ -65,6 +65,9 @@ func TestReleaseIsNotBlamedForTheMixOfCustomers(t *testing.T) {
 		"a difficult customer grows": customerDays(200, 0.2, 0),
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name == "same mix" {
+				testutil.Nightly(t)
+			}
 			t.Parallel()
 			require.LessOrEqual(t, 100*verdicts(t, runs, simulate)[Worse], 3*runs)
 		})

@@ -137,6 +137,9 @@ func TestUnchangedBotIsRarelyJudgedWorse(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "canary" {
+				testutil.Nightly(t)
+			}
 			t.Parallel()
 			require.LessOrEqual(t, 100*verdicts(t, runs, simulate)[Worse], 3*runs)
 		})
