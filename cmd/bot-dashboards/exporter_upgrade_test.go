@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -39,6 +40,8 @@ const (
 	backfillStep = 4 * time.Minute // interval of the backfilled samples that stand in for scrapes
 	minQueryStep = 10 * time.Second
 )
+
+var deviationSelector = regexp.MustCompile(collectors.BaselineDeviation.Name + `\{[^}]*\}`)
 
 // upgradedExporter describes an exporter that the test first runs with a released binary and then
 // with the current code.
@@ -281,7 +284,14 @@ func testUpgrade(t *testing.T, program, released string) (repeat bool) {
 					return
 				}
 			}
-			asked += assertBetweenReleases(t, what, was.results(t, known, last), current, got)
+			previously := was.results(t, known, last)
+			// The release's gauges stay in Prometheus, so an incident that only the current detector finds does not appear afterward.
+			if gauge := deviationSelector.FindString(expr); gauge != "" && len(previously) == 0 && len(got) == 0 {
+				if len(was.results(t, gauge, last)) > 0 {
+					return
+				}
+			}
+			asked += assertBetweenReleases(t, what, previously, current, got)
 		}
 		boards, err := dashboards.All(cfg)
 		require.NoError(t, err)
