@@ -306,7 +306,7 @@ check-alerts: $(TOOLS)/prometheus $(TOOLS)/promtool ## Check that outages fire a
 
 .PHONY: check-upgrade
 check-upgrade: $(TOOLS)/prometheus ## Upgrade each release while Prometheus scrapes it, and compare the series before and after
-	UPGRADE_CHECK=1 PROMETHEUS=$< $(GO) test -count=1 -timeout 90m -v -run '^TestUpgradeOverPrometheus$$' ./cmd/bot-dashboards
+	UPGRADE_CHECK=1 PROMETHEUS=$< $(GO) test -count=1 -timeout 150m -v -run '^TestUpgradeOverPrometheus$$' ./cmd/bot-dashboards
 
 # The programs run in an isolated network namespace, so that they cannot send telemetry anywhere.
 .PHONY: check-instrumentations

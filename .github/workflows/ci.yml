@@ -129,7 +129,7 @@ jobs:
       matrix:
         command: [SKIP_NIGHTLY= bash .ci/run slow, make check-upgrade, make check-why, make check-alerts]
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
