@@ -18,11 +18,17 @@ const (
 	subjectsKey        = "bot_exporter_subjects"                              // metadata entry with the subjects that the exporter has set
 )
 
+// A SubjectStore remembers across restarts which configured subjects were last applied to the stream.
+type SubjectStore interface {
+	Subjects() []string // empty if they are unknown
+	SetSubjects([]string)
+}
+
 // appliedSubjects returns the configured subjects as they were last applied to the stream, or nothing if they are unknown. A new data
 // directory depends on the metadata, which NATS 2.9 and the streams of earlier releases lack.
 func (s *Source) appliedSubjects(c *jetstream.StreamConfig) []string {
-	if len(s.opts.AppliedSubjects) > 0 {
-		return s.opts.AppliedSubjects
+	if s.opts.Applied != nil && len(s.opts.Applied.Subjects()) > 0 {
+		return s.opts.Applied.Subjects()
 	}
 	return strings.Fields(c.Metadata[subjectsKey])
 }
@@ -36,13 +42,14 @@ func (s *Source) newSubjects(c *jetstream.StreamConfig) []string {
 
 // addSubjects adds newly configured subjects to a stream that the exporter has created for a mapping, and reports whether it did.
 func (s *Source) addSubjects(ctx context.Context, c jetstream.StreamConfig) bool {
-	if !s.opts.Foreign || s.opts.Create == nil || c.Description != foreignDescription {
+	if !s.opts.Foreign || s.opts.Create == nil || s.opts.Applied == nil || c.Description != foreignDescription {
 		return false
 	}
 	added := s.newSubjects(&c)
-	mayHaveBeenRemoved := len(s.appliedSubjects(&c)) == 0
+	// Without a record, the only sign of an administrator's edit is that "nats stream edit" clears NoAck by default.
+	mayHaveBeenRemoved := len(s.appliedSubjects(&c)) == 0 && !c.NoAck
 	if len(added) == 0 || mayHaveBeenRemoved {
-		s.markSubjectsApplied()
+		s.opts.Applied.SetSubjects(s.filter)
 		return false
 	}
 	c.Subjects = canonical(slices.Concat(c.Subjects, added))
@@ -54,15 +61,8 @@ func (s *Source) addSubjects(ctx context.Context, c jetstream.StreamConfig) bool
 		return false
 	}
 	s.opts.Logger.Info("added subjects to the stream", "stream", c.Name, "subjects", c.Subjects)
-	s.markSubjectsApplied()
+	s.opts.Applied.SetSubjects(s.filter)
 	return true
-}
-
-func (s *Source) markSubjectsApplied() {
-	if s.opts.OnSubjectsApplied != nil && !slices.Equal(s.opts.AppliedSubjects, s.filter) {
-		s.opts.OnSubjectsApplied(s.filter)
-	}
-	s.opts.AppliedSubjects = s.filter
 }
 
 func withSubjects(metadata map[string]string, subjects []string) map[string]string {

@@ -91,7 +91,11 @@ func (s *Source) tick(ctx context.Context, at time.Time) error {
 	ctx, cancel := context.WithTimeout(ctx, s.timing.request)
 	defer cancel()
 	text := at.UTC().Format(time.RFC3339)
-	m := &nats.Msg{Subject: TickSubject(s.opts.Subjects), Header: nats.Header{event.TickHeader: {text}}}
+	subjects := s.opts.Subjects
+	if current := s.latest.Load(); current != nil && s.hasOnlyKeptSubjects(&current.Config) {
+		subjects = s.opts.Kept.Subjects
+	}
+	m := &nats.Msg{Subject: TickSubject(subjects), Header: nats.Header{event.TickHeader: {text}}}
 	_, err := s.js.PublishMsg(ctx, m, jetstream.WithMsgID("tick "+s.opts.Stream+" "+text), jetstream.WithExpectStream(s.opts.Stream))
 	if err != nil {
 		return fmt.Errorf("publish to %s: %w", m.Subject, err)

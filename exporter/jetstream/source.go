@@ -31,24 +31,15 @@ type Options struct {
 	// Foreign means that the stream holds the bots' own messages, which a mapping translates. Such a stream is configured for its owner's
 	// needs, and its subjects may carry requests.
 	Foreign bool
-	// KeepsMapping, if set, reports whether a checkpoint's mapping is in effect although Foreign is false.
-	KeepsMapping func() bool
-	// MappedSubjects are the subjects that the checkpoint's mapping has read. If they are set, Subjects is only a default.
-	MappedSubjects []string
-	// PrefersSubjects limits MappedSubjects to a stream that stores none of the Subjects.
-	PrefersSubjects bool
+	Kept    KeptMapping // applies only if Foreign is false
 
 	StaleConsumer string // consumer that an earlier process may have left behind; the first Open deletes it
 	// OnCreateConsumer, if set, is called with each consumer's name before the consumer is created. The
 	// caller should save the name and pass it as StaleConsumer after a restart.
 	OnCreateConsumer func(string)
 
-	// AppliedSubjects are the Subjects that an earlier process has applied to a stream that it had created for a mapping.
-	// OnSubjectsApplied, if set, is called with their next value.
-	AppliedSubjects   []string
-	OnSubjectsApplied func([]string)
-
 	Create       *StreamSettings // settings for creating a missing stream; nil disables creation
+	Applied      SubjectStore    // if nil, no subjects are added to a stream that was created for a mapping
 	OnCreate     func()          // if set, is called after the Source has created the stream
 	MaxEventSize int             // maximum event size in bytes, for creating and inspecting the stream
 	Recreate     bool            // create a missing stream even if the checkpoint refers to it, accepting the loss of its messages
@@ -56,9 +47,6 @@ type Options struct {
 	Logger       *slog.Logger    // nil disables logging
 	Failed       *LastError      // last error from the connection's Observer; may be nil
 }
-
-// HasMapping reports whether a mapping currently translates the stream's messages.
-func (o *Options) HasMapping() bool { return o.Foreign || o.KeepsMapping != nil && o.KeepsMapping() }
 
 // Check validates the options without contacting a server.
 func (o *Options) Check() error {

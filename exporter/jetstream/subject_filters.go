@@ -27,21 +27,6 @@ func canonical(subjects []string) []string {
 	return out
 }
 
-// wantedFilter returns the subjects that the options select in a stream. The subjects of the checkpoint's mapping replace the default
-// subjects, unless that could hide the events of a team that has moved to the default subjects.
-func (s *Source) wantedFilter(c *jetstream.StreamConfig) []string {
-	mapped := s.opts.MappedSubjects
-	if len(mapped) == 0 || covers(s.filter, c) {
-		return s.filter
-	}
-	lacksDefault := !HasSources(c) && matchesNothing(s.filter, StoredSubjects(c))
-	includesDefault := !s.opts.PrefersSubjects && coversAll(mapped, s.filter)
-	if lacksDefault || includesDefault {
-		return canonical(mapped)
-	}
-	return s.filter
-}
-
 // consumerFilter returns the subject filter to set on the JetStream consumer, or nil to read the
 // whole stream. Reading the whole stream is preferred, because every gap in the sequence numbers
 // then means a lost message. It is chosen if the configured filter is expected to match all of the

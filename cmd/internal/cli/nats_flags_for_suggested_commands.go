@@ -26,8 +26,8 @@ func ConnectionFlags(conn jetstream.Config, source jetstream.Options) (flags []s
 	if source.HasMapping() {
 		impliedSubjects = ""
 	}
-	if len(source.MappedSubjects) > 0 {
-		source.Subjects = source.MappedSubjects
+	if len(source.Kept.Subjects) > 0 {
+		source.Subjects = source.Kept.Subjects
 	}
 	for _, f := range []struct{ name, value, defaultValue string }{
 		{"nats.url", strings.Join(conn.URLs, ","), DefaultServer},

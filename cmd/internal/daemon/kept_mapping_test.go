@@ -3,6 +3,7 @@ package daemon
 import (
 	"context"
 	"html"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -44,10 +45,15 @@ func TestEveryReaderUsesTheKeptMappingAndItsSubjects(t *testing.T) {
 }
 
 func TestTicksAndAdviceWaitUntilTheKeptMappingIsDropped(t *testing.T) {
+	t.Run("unchanged subjects", func(t *testing.T) { testTicksAndAdviceWait(t, "--nats.subjects=a.>") })
+	t.Run("forgotten subjects", func(t *testing.T) { testTicksAndAdviceWait(t, "") })
+}
+
+func testTicksAndAdviceWait(t *testing.T, flags string) {
 	tm := startTeam(t).withStream()
 	tm.publish()
 	tm.count("--nats.subjects=a.>")
-	d := tm.daemon("--nats.subjects=a.> --nats.tick=1h")
+	d := tm.daemon(flags + " --nats.tick=1h")
 	eng, _ := d.newEngine(t)
 	d.resolveMapping(eng)
 	d.runEngine(t, eng, testStream{nc: tm.nc})
@@ -137,4 +143,14 @@ func TestResetMovesATeamToTheDefaultSubjects(t *testing.T) {
 	tm.publish()
 	tm.publishEvent("bot.events.a.web")
 	require.Equal(t, [3]float64{1, 0, 0}, tm.count("--on-stream-mismatch=reset"))
+}
+
+func TestReceiverThatCannotPublishToTheMappingsSubjectsIsNotReady(t *testing.T) {
+	tm := startEmbeddedTeam(t, mappingFlag(t))
+	d := parseEmbedded(t, tm.dir, "--nats.stream=TEAM", "--receive", "--receive.listen-address=127.0.0.1:0")
+	d.listener = listenLocally(t)
+	inBackground(t, d.run)
+	d.logged.find(t, `mismatch`)
+	status, _ := request(t, http.MethodGet, "http://"+d.listener.Addr().String()+"/-/ready", "")
+	require.Equal(t, http.StatusServiceUnavailable, status)
 }

@@ -17,15 +17,17 @@ func (d *daemon) resolveMapping(eng *engine.Engine) {
 	if d.source.Foreign || !eng.HasUsedMapping() {
 		return
 	}
-	d.source.KeepsMapping = func() bool { return eng.ConfiguredSettings().Mapping != nil }
+	kept := &d.source.Kept
+	kept.IsInEffect = func() bool { return eng.ConfiguredSettings().Mapping != nil }
 	at := eng.Position()
-	if d.subjectsAreSet || at.Stream != d.source.Stream {
+	needsFlagSubjects := d.subjectsAreSet || d.receiver != nil // The receiver publishes to the flag's subjects.
+	if needsFlagSubjects || at.Stream != d.source.Stream {
 		return
 	}
-	d.source.PrefersSubjects = d.cfg.OnMismatch == config.Reset // The user may want a recount of the default subjects.
-	d.source.MappedSubjects = at.Subjects
+	kept.IsFallback = d.cfg.OnMismatch == config.Reset // The user may want a recount of the default subjects.
+	kept.Subjects = at.Subjects
 	if len(at.Subjects) == 0 {
-		d.source.MappedSubjects = []string{">"}
+		kept.Subjects = []string{">"}
 	}
 }
 

@@ -61,8 +61,7 @@ func (d *daemon) newSource(nc *nats.Conn, eng *engine.Engine, store *storage.Sto
 	d.source.Logger = d.log.Logger
 	d.source.Report = d.reportFunc(eng)
 	d.source.MaxEventSize = d.cfg.Events.MaxSize
-	d.source.AppliedSubjects = d.savedFlags.flags.Subjects
-	d.source.OnSubjectsApplied = d.savedFlags.setSubjects
+	d.source.Applied = d.savedFlags
 	d.source.StaleConsumer = store.Consumer()
 	d.source.OnCreateConsumer = func(name string) {
 		if err := store.SaveConsumer(name); err != nil {

@@ -35,9 +35,7 @@ func (d *daemon) newStreamReader(eng *engine.Engine) *streamReader {
 	s := &streamReader{
 		engine: eng, nats: d.nats, maxMessages: maxReportMessages,
 		source: jetstream.Options{
-			API: d.source.API, Stream: d.source.Stream, Subjects: d.source.Subjects,
-			Foreign: d.source.Foreign, KeepsMapping: d.source.KeepsMapping,
-			MappedSubjects: d.source.MappedSubjects, PrefersSubjects: d.source.PrefersSubjects,
+			API: d.source.API, Stream: d.source.Stream, Subjects: d.source.Subjects, Foreign: d.source.Foreign, Kept: d.source.Kept,
 		},
 	}
 	s.nats.Name = "bot-exporter /report"

@@ -2,8 +2,10 @@ package daemon
 
 import (
 	"log/slog"
+	"slices"
 	"sync"
 
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -11,18 +13,19 @@ import (
 // savedFlags remembers the flags that configure the stream, so that an unchanged flag does not undo an administrator's edit. A changed
 // flag is saved only after it has been applied, so the next start retries a failed change.
 type savedFlags struct {
-	store *storage.Store
-	log   *slog.Logger
+	store       *storage.Store
+	log         *slog.Logger
+	wereUnknown bool // whether this start has found no saved flags
 
 	mu    sync.Mutex
 	flags storage.StreamFlags
 }
 
-// loadSavedFlags reads the flags of earlier starts. If they are unknown, the limits count as unchanged, because applying a limit can
-// delete messages. A start that omits a flag keeps its saved value, because the flag may have been forgotten.
+// loadSavedFlags reads the flags of earlier starts. If they are unknown, the current limits take their place. A start that omits a
+// flag keeps its saved value, because the flag may have been forgotten.
 func (d *daemon) loadSavedFlags(store *storage.Store, at stream.Position) *savedFlags {
 	flags, isKnown := store.StreamFlags()
-	s := &savedFlags{store: store, log: d.log.Logger, flags: flags}
+	s := &savedFlags{store: store, log: d.log.Logger, flags: flags, wereUnknown: !isKnown}
 	if isKnown {
 		return s
 	}
@@ -37,7 +40,12 @@ func (d *daemon) loadSavedFlags(store *storage.Store, at stream.Position) *saved
 	return s
 }
 
-func (s *savedFlags) hasLimit(l streamLimit) bool {
+// isUnchanged reports whether a limit counts as unchanged. If its previous value is unknown, the answer is the one that keeps more
+// messages.
+func (s *savedFlags) isUnchanged(l streamLimit, r jetstream.Retention) bool {
+	if s.wereUnknown {
+		return l.keepsLess(r)
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	value, isSet := s.flags.Limits[l.flag]
@@ -51,11 +59,19 @@ func (s *savedFlags) setLimit(l streamLimit) {
 	s.save()
 }
 
-func (s *savedFlags) setSubjects(subjects []string) {
+func (s *savedFlags) Subjects() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.flags.Subjects = subjects
-	s.save()
+	return s.flags.Subjects
+}
+
+func (s *savedFlags) SetSubjects(subjects []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !slices.Equal(s.flags.Subjects, subjects) {
+		s.flags.Subjects = subjects
+		s.save()
+	}
 }
 
 func (s *savedFlags) save() {

@@ -109,6 +109,25 @@ func TestLimitThatMayBeUnchangedDeletesNothingAndWarnsAtEveryStart(t *testing.T)
 	assert.Equal(t, 6*oneDay, info.Config.MaxAge)
 }
 
+func TestLimitThatMayBeUnchangedAppliesIfItKeepsMore(t *testing.T) {
+	mapping := mappingFlag(t)
+	tm := startEmbeddedTeam(t, mapping)
+	forgetFlags(t, tm.dir)
+	info, warnings := tm.restart(mapping+" --nats.create-max-age=90d --nats.create-max-bytes=2MB", func(c *nats.StreamConfig) {
+		c.MaxAge, c.MaxBytes = 20*oneDay, 1<<20
+	})
+	require.Equal(t, 90*oneDay, info.Config.MaxAge)
+	require.EqualValues(t, -1, info.Config.MaxBytes, "any size limit keeps less than none")
+	require.Len(t, warnings, 1)
+
+	info, _ = tm.restart(mapping + " --nats.create-max-age=90d --nats.create-max-bytes=2MB")
+	require.Equal(t, 20*oneDay, info.Config.MaxAge, "the flag is now known to be unchanged")
+
+	forgetFlags(t, tm.dir)
+	info, _ = tm.restart(mapping + " --nats.create-max-bytes=2MB")
+	require.EqualValues(t, 2<<20, info.Config.MaxBytes)
+}
+
 func TestLimitThatFailedIsRetriedAtTheNextStart(t *testing.T) {
 	s := startStream(t, 9, 1)
 	d := parseDaemon(t, s.flags(mappingFlag(t), "--storage.path="+t.TempDir(), "--nats.create-max-age=3d")...)
@@ -140,17 +159,18 @@ func (tm *team) startWithSubjects(subjects string) string {
 }
 
 func TestSubjectThatAnAdministratorRemovedStaysRemoved(t *testing.T) {
-	for name, c := range testutil.SampleMap(2, map[string]struct{ forgetsFlags, hasNewDirectory, lacksMetadata bool }{
+	for name, c := range testutil.SampleMap(2, map[string]struct{ forgetsFlags, hasNewDirectory, lacksMetadata, clearsNoAck bool }{
 		"restart":                      {},
 		"upgrade":                      {forgetsFlags: true, lacksMetadata: true},
 		"new directory":                {hasNewDirectory: true},
-		"new directory for old stream": {hasNewDirectory: true, lacksMetadata: true},
+		"new directory for old stream": {hasNewDirectory: true, lacksMetadata: true, clearsNoAck: true},
 	}) {
 		t.Run(name, func(t *testing.T) {
 			tm := startTeam(t)
 			require.Equal(t, "a.> b.>", tm.startWithSubjects("a.>,b.>"))
 			editStream(t, tm.js, "TEAM", func(config *nats.StreamConfig) {
 				config.Subjects = []string{"a.>"}
+				config.NoAck = !c.clearsNoAck
 				if c.lacksMetadata {
 					config.Metadata = nil
 				}
@@ -181,6 +201,10 @@ func TestChangedSubjectsApplyAndLeftoversGetAdvice(t *testing.T) {
 
 	tm.dir = t.TempDir()
 	require.Equal(t, "a.> b.> c.>", tm.startWithSubjects("a.>,b.>,c.>"), "a new data directory")
+
+	tm.dir = t.TempDir()
+	editStream(t, tm.js, "TEAM", func(c *nats.StreamConfig) { c.Subjects, c.Metadata = []string{"a.>"}, nil })
+	require.Equal(t, "a.> b.> c.>", tm.startWithSubjects("a.>,b.>,c.>"), "a new data directory for the stream of an earlier release")
 
 	editStream(t, tm.js, "TEAM", func(c *nats.StreamConfig) { c.Subjects = []string{"d.>"} })
 	require.Equal(t, "d.> advice=subjects", tm.startWithSubjects("a.>,b.>,c.>"), "no message can arrive")

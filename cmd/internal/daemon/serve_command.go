@@ -71,7 +71,7 @@ func addServeFlags(c cli.FlagSet) *serveFlags {
 		"exporter's clock, so that chats time out and days end even if no events arrive. 0s disables ticks. The default applies "+
 		"to an external server. With --nats.embedded and without this flag, a tick is published after every minute without events. "+
 		"Subscribers of --nats.subjects receive the ticks too, so enable ticks only on subjects that are reserved for the exporter. "+
-		"With --mapping.file, the exporter publishes no ticks.")
+		"With a mapping, the exporter publishes no ticks.")
 	f.tickIsSet = cli.TrackSet(tick)
 	f.tick = tick.Default("0s").PlaceHolder("DURATION").Duration()
 	f.embedded = c.Flag("nats.embedded", "Run a NATS server with JetStream in this process instead of connecting to an external server.").

@@ -45,6 +45,8 @@ type streamLimit struct {
 	current func(jetstream.Retention) (value string, differs bool)
 	set     func(ctx context.Context, r jetstream.Retention, saved stream.Position) error
 	advice  func(jetstream.Retention) string // how to change the limit by hand
+
+	keepsLess func(jetstream.Retention) bool // whether the flag is stricter than the stream's limit
 }
 
 func maxAgeLimit(maxAge time.Duration) streamLimit {
@@ -56,7 +58,8 @@ func maxAgeLimit(maxAge time.Duration) streamLimit {
 		set: func(ctx context.Context, r jetstream.Retention, saved stream.Position) error {
 			return r.Set(ctx, maxAge, saved)
 		},
-		advice: func(r jetstream.Retention) string { return r.ChangeAdvice(maxAge) },
+		advice:    func(r jetstream.Retention) string { return r.ChangeAdvice(maxAge) },
+		keepsLess: func(r jetstream.Retention) bool { return r.MaxAge() == 0 || maxAge < r.MaxAge() },
 	}
 }
 
@@ -76,6 +79,9 @@ func maxBytesLimit(streamName string, maxBytes int64) streamLimit {
 		advice: func(r jetstream.Retention) string {
 			return fmt.Sprintf("stream %s already exists and its size limit is %s; to change that, run %s --max-bytes=%d",
 				streamName, format(r.MaxBytes()), r.EditCommand(), cmp.Or(maxBytes, -1))
+		},
+		keepsLess: func(r jetstream.Retention) bool {
+			return maxBytes > 0 && (r.MaxBytes() == 0 || maxBytes < r.MaxBytes())
 		},
 	}
 }
@@ -162,7 +168,7 @@ func (c *limitChanger) change(ctx context.Context, l streamLimit, saved stream.P
 	if !differs {
 		return nil
 	}
-	if c.source.HasMapping() && c.flags.hasLimit(l) {
+	if c.source.HasMapping() && c.flags.isUnchanged(l, r) {
 		c.log.Warn(l.flag+" is not applied to a stream with a mapping, because the value is unchanged or the previous value is unknown",
 			"advice", l.advice(r))
 		return nil
