@@ -63,10 +63,14 @@ func (c *checker) newChats() map[uint64]bool {
 	isNew := map[uint64]bool{}
 	late := map[uint64]bool{}
 	for _, p := range u.pending {
-		if u.lacksUsualFields(p.shape) {
+		t := u.timelines[p.chat]
+		// After a handover, the user's messages may come from the help desk, which knows fewer fields.
+		isAtDesk := t.firstReply == event.MessageOperator || t.firstReply == event.HandoverAccepted
+		if u.lacksUsualFields(p.shape) && !isAtDesk {
 			isNew[p.chat] = true
 		}
-		if isLate, usersReturn := c.isLate(&p); isLate && !usersReturn {
+		// Users come back after a timeout, and a short input shows only the shorter pauses.
+		if c.isLate(&p) && t.appearedAt > 2*u.longestPause {
 			late[p.chat] = true
 		}
 	}
@@ -83,11 +87,9 @@ func (u *unknownChats) lacksUsualFields(s shape) bool {
 	return isMessage && u.followsStart[s.kind] && !u.isValid[s]
 }
 
-// isLate reports whether a user writes in a chat that appeared after all older chats had timed out, and whether other users have come
-// back after a timeout.
-func (c *checker) isLate(p *pendingRejection) (isLate, usersReturn bool) {
-	timeout, usersReturn := c.explainer.IdleTimeout(p.channel)
-	return p.kind == event.MessageUser && c.trial.unknown.appearedAt[p.chat] > timeout, usersReturn
+// isLate reports whether a user writes in a chat that appeared after all older chats had timed out.
+func (c *checker) isLate(p *pendingRejection) bool {
+	return p.kind == event.MessageUser && c.trial.unknown.timelines[p.chat].appearedAt > c.explainer.IdleTimeout(p.channel)
 }
 
 // rejectPending rejects the skipped events at the end of the input, unless older chats explain them.
@@ -100,10 +102,11 @@ func (c *checker) rejectPending() {
 	isNew := evidence.newChats()
 	u := &c.trial.unknown
 	for _, p := range u.pending {
+		if c.isLate(&p) && !u.lacksUsualFields(p.shape) && !lacksChats {
+			u.late[p.chat] = true
+			u.rejectsLate = u.rejectsLate || isNew[p.chat]
+		}
 		if !lacksChats && !isNew[p.chat] {
-			if isLate, _ := c.isLate(&p); isLate {
-				u.late[p.chat] = true
-			}
 			continue
 		}
 		u.skipped[p.kind]--

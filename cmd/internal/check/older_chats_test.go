@@ -123,11 +123,27 @@ func TestOnlyChatsThatCanBeOlderThanTheInputAreExcused(t *testing.T) {
 		"users come back after a timeout": {
 			append(namelessChats(80, 3), sampleEvent{90, "valid0", "message.user", ""}), 0, 12,
 		},
+		"users come back much sooner than the chats appear": {
+			append(namelessChats(80, 3), sampleEvent{35, "valid0", "message.user", ""}), 12, 0,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			requireTotals(t, sampleWith(120, "", c.events), "- --mapping.file="+testutil.TempFile(t, "m.jq", "."), c.rejected, c.skipped)
 		})
 	}
+}
+
+func TestChatThatContinuesAtAHelpDeskIsExcusedOnlyIfItCanBeOlder(t *testing.T) {
+	args := "- --mapping.file=" + testutil.TempFile(t, "m.jq", ".")
+	atDesk := []sampleEvent{{2, "old", "message.user", ""}, {3, "old", "message.operator", ""}, {4, "old", "message.user", ""}}
+	requireTotals(t, sampleWith(10, allNames, atDesk), args, 0, 3)
+	requireTotals(t, sampleWith(10, allNames, append(dialog(0, "old", "", ""), atDesk...)), args, 7, 0)
+
+	var withoutBot []sampleEvent
+	for _, chat := range []string{"a", "b", "c"} {
+		withoutBot = append(withoutBot, sampleEvent{40, chat, "message.user", ""}, sampleEvent{41, chat, "message.operator", ""})
+	}
+	requireTotals(t, sampleWith(60, allNames, withoutBot), args, 6, 0)
 }
 
 func TestFewLateChatsAmongManyAreExcused(t *testing.T) {
@@ -141,13 +157,14 @@ func TestSampleInWhichNoNewChatHasContinuedExcusesOldChats(t *testing.T) {
 	requireTotals(t, sampleWith(0, "", events), "- --mapping.file="+testutil.TempFile(t, "m.jq", "."), 0, 12)
 }
 
-func TestManyLateChatsCauseAWarningIfUsersComeBack(t *testing.T) {
+func TestLateChatsCauseAWarningIfTheyAreManyOrRejected(t *testing.T) {
 	const warning = "chats begin with a user message that has nothing to inherit from"
 	args := "- --mapping.file=" + testutil.TempFile(t, "m.jq", ".")
 	events := append(namelessChats(40, 3), sampleEvent{90, "valid0", "message.user", ""})
 	require.NotContains(t, transcript(t, sampleWith(120, "", events), args, ""), warning)
 	events = append(events, dialog(50, "one too many", "", "")...)
 	require.Contains(t, transcript(t, sampleWith(120, "", events), args, ""), "4 "+warning)
+	require.Contains(t, transcript(t, sampleWith(120, "", namelessChats(40, 3)), args, ""), "3 "+warning)
 }
 
 func TestEarlierMessagesOfAStreamTellOldChatsFromRejectedChats(t *testing.T) {

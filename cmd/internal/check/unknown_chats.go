@@ -21,10 +21,12 @@ type unknownChats struct {
 	hasChat bool               // a user's event was complete, so the mapping does name the bot, the channel and the user
 	pending []pendingRejection // rejections that count unless their chats can have begun before the input
 
-	isValid      map[shape]bool           // the shapes of the events that were complete or could inherit
-	followsStart map[event.Kind]bool      // the types of the valid events that came after their chat's start
-	late         map[uint64]bool          // the excused chats that appeared after all older chats had timed out
-	appearedAt   map[uint64]time.Duration // of each chat's first event, from the start of the input; 0 if that event is a follow-up
+	isValid      map[shape]bool      // the shapes of the events that were complete or could inherit
+	followsStart map[event.Kind]bool // the types of the valid events that came after their chat's start
+	late         map[uint64]bool     // the chats with usual messages that appeared after all older chats had timed out
+	rejectsLate  bool                // whether any of the late chats is rejected
+	timelines    map[uint64]timeline // by the hash of the chat ID
+	longestPause time.Duration       // before a user's message in a known chat
 
 	skipped, inherited map[event.Kind]int
 	strays             map[event.Kind]int // skipped events that brought a new chat ID after hasChat was set
@@ -49,6 +51,13 @@ type pendingRejection struct {
 	chat    uint64 // hash of the ID
 }
 
+// timeline summarizes the events of a chat ID.
+type timeline struct {
+	appearedAt time.Duration // of the first event, from the start of the input; 0 if that event is a follow-up
+	last       int64         // time of the latest event
+	firstReply event.Kind    // type of the first event that is no user's message
+}
+
 // shape is the type of an event, and the fields that the mapping has left out.
 type shape struct {
 	kind                              event.Kind
@@ -65,7 +74,7 @@ func newUnknownChats() unknownChats {
 	return unknownChats{skipped: map[event.Kind]int{}, inherited: map[event.Kind]int{}, strays: map[event.Kind]int{},
 		contradicting: map[event.Kind]int{}, isKnown: map[uint64]bool{}, greeted: map[uint64]bool{}, missing: map[string]bool{},
 		skippedAt: map[uint64]int64{}, isValid: map[shape]bool{}, followsStart: map[event.Kind]bool{},
-		appearedAt: map[uint64]time.Duration{}, late: map[uint64]bool{}}
+		timelines: map[uint64]timeline{}, late: map[uint64]bool{}}
 }
 
 // inherit completes a valid event, even if the filter will exclude it. If that fails, it either adds a rejection or skips the event.
@@ -75,7 +84,7 @@ func (c *checker) inherit(where position, m eventfile.Message, e *event.Event, h
 	before := shape{e.Kind, e.Bot == "", e.Channel == "", e.LacksUser()}
 	id := xxhash.Sum64String(e.Chat)
 	u.now = cmp.Or(m.Stored, e.Time, u.now)
-	u.noteAppearance(id, e.Kind)
+	u.extendTimeline(id, e.Kind)
 	c.explainer.Inherit(u.now, e)
 	reject := e.Incomplete()
 	if reject == nil {
@@ -102,15 +111,22 @@ func (c *checker) inherit(where position, m eventfile.Message, e *event.Event, h
 	return nil, true
 }
 
-func (u *unknownChats) noteAppearance(id uint64, kind event.Kind) {
-	var elapsed time.Duration
-	if !slices.Contains(followUps, kind) {
+func (u *unknownChats) extendTimeline(id uint64, kind event.Kind) {
+	t, seen := u.timelines[id]
+	if !seen && len(u.timelines) >= maxSeenMessages {
+		return
+	}
+	if !seen && !slices.Contains(followUps, kind) {
 		u.first = cmp.Or(u.first, u.now)
-		elapsed = time.Duration(u.now - u.first)
+		t.appearedAt = time.Duration(u.now - u.first)
 	}
-	if _, seen := u.appearedAt[id]; !seen && len(u.appearedAt) < maxSeenMessages {
-		u.appearedAt[id] = elapsed
+	if kind != event.MessageUser {
+		t.firstReply = cmp.Or(t.firstReply, kind)
+	} else if u.isKnown[id] {
+		u.longestPause = max(u.longestPause, time.Duration(u.now-t.last))
 	}
+	t.last = u.now
+	u.timelines[id] = t
 }
 
 func (u *unknownChats) addComplete(id uint64, e *event.Event, inherited bool) {
@@ -202,9 +218,10 @@ func (u *unknownChats) warnings(isBrief bool) (list []string) {
 		list = append(list, fmt.Sprintf("in %d of %d chats, events arrive before the event that names the bot, channel and user, so the "+
 			"exporter rejects them; set those fields in each chat's first event, or yield empty for it", u.knownLate, u.known))
 	}
-	if len(u.late) >= minStrays && 4*len(u.late) > u.known {
+	if len(u.late) >= minStrays && (u.rejectsLate || 4*len(u.late) > u.known) {
 		list = append(list, fmt.Sprintf("%d chats begin with a user message that has nothing to inherit from, so the exporter rejects "+
-			"them unless their users have come back to older chats; set bot, channel and user in each chat's first event", len(u.late)))
+			"them unless their users have come back to older chats; set bot, channel and user in each chat's first event, or check "+
+			"a longer period", len(u.late)))
 	}
 	sharesIDs := u.contradicting[event.MessageUser] > 0
 	for _, kind := range event.Kinds() {

@@ -240,15 +240,13 @@ func (ex *Explainer) closeChat(ended *session.Chat) *openChat {
 	return c
 }
 
-// IdleTimeout returns the idle timeout of a channel, and whether users have come back to chats that had timed out. For "", it covers
-// all channels seen so far.
-func (ex *Explainer) IdleTimeout(channel string) (timeout time.Duration, usersReturn bool) {
-	timeout = ex.timeouts(channel).Idle
-	for _, s := range ex.allStats {
-		if channel == "" || channel == s.channel {
+// IdleTimeout returns the idle timeout of a channel. For "", it returns the longest timeout of the channels seen so far.
+func (ex *Explainer) IdleTimeout(channel string) time.Duration {
+	timeout := ex.timeouts(channel).Idle
+	if channel == "" {
+		for _, s := range ex.allStats {
 			timeout = max(timeout, s.idleTimeout)
-			usersReturn = usersReturn || s.resumed > 0
 		}
 	}
-	return timeout, usersReturn
+	return timeout
 }
