@@ -146,10 +146,9 @@ func testUpgrade(t *testing.T, program, released string) (repeat bool) {
 	events.storeUntil(now)
 	serve(proctest.Program(t))
 	scraped()
-	// Wait until Prometheus has 15 samples from each exporter, so that its extrapolation error is
-	// small. A new series is 0 in its first scrape, and Prometheus extrapolates an increase by
-	// about one scrape interval. With only two samples, the series' first event would count twice.
-	const samples = 15
+	// A new series is 0 in its first scrape, and Prometheus extrapolates an increase by up to one
+	// scrape interval. Wait for enough samples that this error is below the tolerance of 5%.
+	const samples = 30
 	caughtUp := time.Now()
 	upgraded.Until("each exporter was scraped often enough", func() bool {
 		since := time.Since(caughtUp).Milliseconds() + 1
