@@ -2,7 +2,7 @@ package jetstream
 
 import "github.com/nats-io/nats.go/jetstream"
 
-// KeptMapping describes the mapping that an exporter has taken from its checkpoint, because its flags name none.
+// KeptMapping describes the mapping that an exporter has taken from its checkpoint, because --mapping.file is not set.
 type KeptMapping struct {
 	IsInEffect func() bool // nil if the exporter has never used a mapping
 	Subjects   []string    // the subjects that the mapping has read; empty unless Options.Subjects is only a default

@@ -35,7 +35,7 @@ type unknownChats struct {
 	isKnown          map[uint64]bool // by the hash of the chat ID
 	known, knownLate int             // all known chats, and the chats that became known after an event was skipped
 
-	first, now         int64           // times of the first event that is no follow-up, and of the current event
+	first, now         int64           // times of the first event that is not a follow-up, and of the current event
 	greeted            map[uint64]bool // the chats whose first event was a skipped bot message, too late to answer a question before the input
 	knownAfterGreeting int
 	skippedAt          map[uint64]int64 // time of each unknown chat's first skipped event, unless the input has the order of a stream
@@ -55,7 +55,7 @@ type pendingRejection struct {
 type timeline struct {
 	appearedAt time.Duration // of the first event, from the start of the input; 0 if that event is a follow-up
 	last       int64         // time of the latest event
-	firstReply event.Kind    // type of the first event that is no user's message
+	firstReply event.Kind    // type of the first event that is not a user's message
 }
 
 // shape is the type of an event, and the fields that the mapping has left out.
