@@ -154,6 +154,6 @@ func formatDuration(d time.Duration) string {
 }
 
 // maxNamedChannels limits how many channels can have their own timeout settings. A limit is needed
-// because each chat stores the index of its channel's timeout in one byte. It leaves room for 200
+// because each chat stores the index of its channel's timeout in one byte. It leaves room for 208
 // configured channels in addition to the built-in defaults.
-const maxNamedChannels = 220
+const maxNamedChannels = 223

@@ -99,8 +99,8 @@ func TestValidateChecksListsAndTimeZone(t *testing.T) {
 		return m
 	}
 	for _, ok := range []func(*Config){
-		func(c *Config) { c.Session.UserSessions = make([]string, 220) },
-		func(c *Config) { c.Session.IdleTimeouts = channels(220) },
+		func(c *Config) { c.Session.UserSessions = make([]string, 223) },
+		func(c *Config) { c.Session.IdleTimeouts = channels(223) },
 		func(c *Config) { c.Session.Windows = []time.Duration{time.Hour, 2 * time.Hour} },
 		func(c *Config) { c.Session.Retention = 30 * day },
 	} {
@@ -109,8 +109,8 @@ func TestValidateChecksListsAndTimeZone(t *testing.T) {
 		require.NoError(t, c.Validate())
 	}
 	for want, change := range map[string]func(*Config){
-		"chats.user_sessions has 221 channels; it must have at most 220": func(c *Config) { c.Session.UserSessions = make([]string, 221) },
-		"chats.idle_timeouts has 221 channels; it must have at most 220": func(c *Config) { c.Session.IdleTimeouts = channels(221) },
+		"chats.user_sessions has 224 channels; it must have at most 223": func(c *Config) { c.Session.UserSessions = make([]string, 224) },
+		"chats.idle_timeouts has 224 channels; it must have at most 223": func(c *Config) { c.Session.IdleTimeouts = channels(224) },
 		"chats.idle_timeouts.web is 0s; it must be positive": func(c *Config) {
 			c.Session.IdleTimeouts = map[string]time.Duration{"a": 1, "web": 0}
 		},

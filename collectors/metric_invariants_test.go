@@ -160,7 +160,7 @@ func requireInvariants(t *testing.T, where string, got map[string]float64) {
 // A misspelled selector would always be 0, and so would satisfy an invariant without testing it.
 func TestInvariantsSelectExistingSeries(t *testing.T) {
 	f := newReplayer(Defaults())
-	f.applyAll(lines(reference.Stories(1, 1500)))
+	f.applyAll(lines(reference.Stories(1, 3000)))
 	ones := series(f.set, f.set.Clock())
 	for id := range ones {
 		ones[id] = 1

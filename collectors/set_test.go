@@ -147,7 +147,7 @@ func TestRestoreRejectsInvalidSections(t *testing.T) {
 	for _, s := range testutil.Sample(8, saved) {
 		err := New(Defaults()).Restore(without(s.Name))
 		if _, isModule := moduleOf(s.Name); isModule || IsOptionalSection(s.Name) || s.Name == session.ContactsSection ||
-			s.Name == session.SegmentsSection {
+			s.Name == session.SegmentsSection || s.Name == session.PostscriptsSection {
 			require.NoError(t, err, s.Name)
 		} else {
 			require.EqualError(t, err, "section "+s.Name+" is missing")

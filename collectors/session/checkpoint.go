@@ -41,6 +41,7 @@ func (t *State) Sections() []codec.Section {
 		section("session.votes", t.ratings.csat.Freeze(func(w *codec.Writer, v *csatRating) { w.Uint(uint64(v.score)) })),
 		section("session.dedup", t.dedup.known.Freeze()),
 		section("session.ended", t.ended.Freeze(func(w *codec.Writer, at *int64) { w.Int(*at) })),
+		section(PostscriptsSection, t.endings.Freeze(putEnding)),
 	}
 	if t.origins.count > 0 {
 		list = append(list, section(OriginsSection, t.origins.freeze()))
@@ -89,6 +90,7 @@ func (t *State) Restore(read func(section string, version uint64, get func(*code
 		{HandledSection, t.loadHandled},
 		{FailuresSection, t.failures.load},
 		{OriginsSection, t.origins.load},
+		{PostscriptsSection, func(r *codec.Reader) { t.endings.Restore(r, getEnding) }},
 	} {
 		if err := read(s.name, StateVersion, s.get); err != nil && !errors.Is(err, codec.ErrMissingSection) {
 			return err

@@ -47,6 +47,7 @@ type Fact struct {
 	IsQuestion    bool  // no earlier user message in the chat is unanswered, so this message starts a wait for an answer
 	IsRepeated    bool  // an earlier user message is still unanswered, and the user has not asked for a human agent
 	IsFirstAnswer bool  // a user message was just matched with its first answer; Response holds the delay
+	IsStaleAnswer bool  // replaces IsFirstAnswer if the delay says nothing about the bot's speed, as for a notice in the queue
 	Response      int64 // nanoseconds from the first unanswered user message to the answer
 
 	// Recontacts is the outcome of the user's previous chat, if that chat is closed and this chat is
@@ -85,12 +86,13 @@ type Chat struct {
 	Mix             RatingSummary
 	Topic           string // most recently reported topic, or empty
 	Segment         string // first reported segment, or empty
+	Start           int64  // event time, in Unix nanoseconds
 	Duration        int64  // nanoseconds
 	Messages        int64  // number of user messages
 	Requested       bool   // a human agent was requested
 	Unanswered      bool   // a takeover request was never accepted
 	CameBack        bool   // the user's next chat started before this one closed, and is a repeat contact
-	AwaitsReply     bool   // the user's last message has no answer
+	AwaitsReply     bool   // a user message still needs an answer
 }
 
 // Day is one histogram entry for a day that has ended. It says how many users of one bot and

@@ -158,6 +158,7 @@ func (t *State) Rekey(key [16]byte) {
 	t.failures = failures{}
 	t.origins = origins{}
 	t.ended.Reset()
+	t.endings.Reset()
 	t.contacts.Reset()
 	t.segments.closed.Reset()
 	t.segments.open.Rekey(t.hash.rehash)

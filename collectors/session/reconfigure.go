@@ -28,6 +28,7 @@ func (t *State) MigrateFrom(old *State) {
 	t.users.adopt(&old.users, t.pairs.Len())
 	t.days.adopt(&old.days, t.clock)
 	t.ended = old.ended
+	t.endings = old.endings
 	t.contacts = old.contacts
 	t.segments = old.segments
 	t.failures = old.failures

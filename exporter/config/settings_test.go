@@ -174,7 +174,7 @@ func TestLegacyDefaultsApplyUnlessOverridden(t *testing.T) {
 	c = c.WithLegacyDefaults(previous.Legacy)
 	require.Equal(t, []string{"sms"}, c.KPIs.Session.UserSessions)
 	require.Equal(t, map[string]time.Duration{"web": 30 * time.Minute, "whatsapp": 24 * time.Hour, "voice": 2 * time.Hour, "telegram": time.Hour}, c.KPIs.Session.IdleTimeouts)
-	require.Len(t, Defaults().KPIs.Session.IdleTimeouts, 12)
+	require.Len(t, Defaults().KPIs.Session.IdleTimeouts, 15)
 }
 
 //go:generate go test -count=1 -run IsCurrent$ -generate .

@@ -33,8 +33,8 @@ func (f *model) apply(ev timedEvent) {
 
 	key := ChatKey{ev.Bot, ev.Channel, ev.Chat}
 	c := f.chatOf(ev, key, p) // nil if the chat is not open
-	if c != nil && !c.started && ev.is(userActionKinds...) {
-		f.start(c, ev)
+	if c != nil && !c.started {
+		f.startIfDue(c, ev)
 	}
 	if c != nil && ev.Topic != "" {
 		c.topic = ev.Topic
@@ -67,7 +67,7 @@ func (f *model) chatOf(ev timedEvent, key ChatKey, p pair) *chat {
 		c = nil
 	}
 	switch {
-	case c == nil && ev.is(openingKinds...) && !f.isLateForItsChat(ev, key):
+	case c == nil && ev.is(openingKinds...) && !f.isLateForItsChat(ev, key) && !f.isAgentsGoodbye(ev, key):
 		return f.open(ev, key, p)
 	case c != nil && ev.is(f.activities(ev.Channel)...):
 		f.recordActivity(c, ev)
@@ -104,6 +104,9 @@ func (f *model) count(ev timedEvent, key ChatKey, c *chat, seen *seenUser, p pai
 		f.series.add("bot_csat_offered_total", p.labels(nil), 1)
 	case "csat.submitted":
 		f.applyCSAT(key, ev, p)
+		if c != nil {
+			c.detectTypedRating(ev)
+		}
 	case "element.clicked":
 		if c != nil {
 			c.reply.ended = true
@@ -121,6 +124,9 @@ func (f *model) count(ev timedEvent, key ChatKey, c *chat, seen *seenUser, p pai
 // countMessage counts a message from any sender.
 func (f *model) countMessage(ev timedEvent, p pair, sender string) {
 	f.series.add("bot_messages_total", p.labels(labels{"sender": sender}), 1)
+	if ev.Proactive {
+		f.series.add("bot_proactive_messages_total", p.labels(nil), 1)
+	}
 	local := ev.at.In(f.opt.Location)
 	weekday := int(local.Weekday())
 	if local.Weekday() == time.Sunday {
@@ -162,12 +168,19 @@ func (f *model) isLateForItsChat(ev timedEvent, key ChatKey) bool {
 type chatEnd struct {
 	at      time.Time // event time
 	applied time.Time // stream time when the event was applied
+
+	escalated     bool
+	noPostscripts bool // this or a later chat.ended event left a message that needed an answer
 }
 
 // end handles a chat.ended event by closing the chat.
 func (f *model) end(c *chat, ev timedEvent) {
 	if c.started {
-		f.ended[c.key] = chatEnd{ev.at, f.clock}
+		f.ended[c.key] = chatEnd{at: ev.at, applied: f.clock, escalated: c.isEscalated()}
+	}
+	if end, ok := f.ended[c.key]; ok && c.needsAnswer() {
+		end.noPostscripts = true
+		f.ended[c.key] = end
 	}
 	reported := ""
 	if ev.Transferred {

@@ -1,6 +1,9 @@
 package reference
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // reorderWindow is how long two related events may arrive in the wrong order and still be matched,
 // such as an answer that arrives before its question. It is measured in stream time.
@@ -11,6 +14,7 @@ const reorderWindow = 10 * time.Second
 type message struct {
 	id                              string
 	proactive, fallback, reviewable bool
+	followsFallback                 bool // the bot's reply so far was a recent fallback, and the chat was not escalated
 }
 
 // answer is a bot message that is not proactive.
@@ -49,17 +53,23 @@ func (r reply) isFallback() bool {
 	return false
 }
 
+// isPart reports whether an event continues its sender's previous message.
+func (c *chat) isPart(ev timedEvent) bool {
+	last := c.lastMessage[senderOf(ev.kind)]
+	return last != nil && last.id != "" && last.id == ev.Message
+}
+
+func (c *chat) needsAnswer() bool { return len(c.unanswered) > 0 && !c.isTypedRating }
+
 // applyMessage applies a message event. If the event has the same message ID as the sender's
 // previous message, it is another part of that message. It is then not counted again, but it can
 // still mark the message as a fallback or as reviewable.
 func (f *model) applyMessage(ev timedEvent, key ChatKey, c *chat, seen *seenUser, p pair, sender string) {
 	m := &message{id: ev.Message, proactive: ev.Proactive}
-	isPart := false
-	if c != nil {
-		if last := c.lastMessage[sender]; last != nil && last.id != "" && last.id == ev.Message {
-			m = last
-			isPart = true
-		}
+	isPart := c != nil && c.isPart(ev)
+	if isPart {
+		m = c.lastMessage[sender]
+	} else if c != nil {
 		c.lastMessage[sender] = m
 	}
 	if !isPart {
@@ -99,11 +109,12 @@ func (f *model) applyFirstPart(ev timedEvent, c *chat, m *message, seen *seenUse
 	case ev.Proactive:
 		c.proactive = c.proactive || !c.started
 	default:
+		m.followsFallback = c.reply.isFallback() && ev.at.Sub(c.lastAnswer.at) < longPause && !c.isEscalated()
 		if c.reply.ended {
 			c.reply = reply{}
 		}
 		c.reply.messages = append(c.reply.messages, m)
-		c.lastAnswer = &answer{message: m, at: ev.at, applied: f.clock, used: c.waitsForAnswer}
+		c.lastAnswer = &answer{message: m, at: ev.at, applied: f.clock, used: len(c.unanswered) > 0}
 		f.answer(c, ev, sender)
 	}
 }
@@ -111,10 +122,24 @@ func (f *model) applyFirstPart(ev timedEvent, c *chat, m *message, seen *seenUse
 // answer marks all unanswered user messages as answered. The response time is measured from the
 // first of them to arrive.
 func (f *model) answer(c *chat, ev timedEvent, sender string) {
-	if c.waitsForAnswer {
-		f.respond(c, sender, c.unanswered, ev.at)
-		c.waitsForAnswer = false
+	switch {
+	case len(c.unanswered) == 0:
+	case sender == "bot" && c.isStale(ev):
+		c.operatorPresent = false
+	default:
+		f.respond(c, sender, c.unanswered[0], ev.at)
 	}
+	c.unanswered = nil
+}
+
+// isStale reports whether a bot message is no response to the unanswered messages, although it answers them.
+func (c *chat) isStale(ev timedEvent) bool {
+	first := c.unanswered[0]
+	if ev.at.Sub(first) <= time.Minute {
+		return false
+	}
+	isNudge := func(at time.Time) bool { return at.Sub(first) >= longPause }
+	return c.waits || c.operatorPresent || c.isTypedRating || slices.ContainsFunc(c.unanswered, isNudge)
 }
 
 // respond records a response time. An answer from the bot implies that the human agent has left the
@@ -126,34 +151,33 @@ func (f *model) respond(c *chat, sender string, from, to time.Time) {
 	}
 }
 
-// userWrote records a user message, which may be the echo of a click. The message waits for an
-// answer, unless the bot's answer arrived out of order, before it.
+// isOvertaken reports whether the answer to a user message arrived before that message. The bot's last message must not have
+// answered anything yet, must have arrived at most 10 s of stream time ago, and must have a later event time.
 //
-// The bot's last message counts as that answer, and becomes the only message of the bot's latest
-// reply, if all of the following are true:
+// Decision: Only the bot's last message is considered, even if a human agent has written since.
+func (f *model) isOvertaken(c *chat, ev timedEvent) bool {
+	last := c.lastAnswer
+	return last != nil && !last.used && f.clock.Sub(last.applied) <= reorderWindow && last.at.After(ev.at)
+}
+
+// userWrote records a user message, which may be the echo of a click. The message waits for an answer, unless it is the only
+// one and its answer has overtaken it. That answer becomes the only message of the bot's latest reply.
 //
-//   - No other user message is waiting.
-//   - The bot's message has not answered anything yet.
-//   - It arrived at most 10 s of stream time ago.
-//   - Its event time is after the user message.
-//
-// Decision: Only the bot's last message is considered, even if a human agent has written since. The
-// reply starts now, so a click that came before the user message does not end it.
+// Decision: That reply starts now, so a click that came before the user message does not end it.
 func (f *model) userWrote(c *chat, ev timedEvent) {
 	c.userMessages++
 	c.reply.ended = true
-	if !c.waitsForAnswer {
-		f.series.add("bot_questions_total", f.currentPair(c).labels(nil), 1)
+	if c.needsAnswer() {
+		c.unanswered = append(c.unanswered, ev.at)
+		return
 	}
-	last := c.lastAnswer
-	switch {
-	case c.waitsForAnswer: // an earlier message is already waiting
-	case last != nil && !last.used && f.clock.Sub(last.applied) <= reorderWindow && last.at.After(ev.at):
-		f.respond(c, "bot", ev.at, last.at)
-		last.used = true
-		c.reply = reply{messages: []*message{last.message}}
-	default:
-		c.waitsForAnswer = true
-		c.unanswered = ev.at
+	f.series.add("bot_questions_total", f.currentPair(c).labels(nil), 1)
+	c.isTypedRating = false
+	c.unanswered = []time.Time{ev.at}
+	if f.isOvertaken(c, ev) {
+		f.respond(c, "bot", ev.at, c.lastAnswer.at)
+		c.unanswered = nil
+		c.lastAnswer.used = true
+		c.reply = reply{messages: []*message{c.lastAnswer.message}}
 	}
 }

@@ -22,17 +22,18 @@ type chat struct {
 	pair    pair
 	session int // serial number of the chat, which tells apart chats that reuse a chat ID
 
-	first, last time.Time // earliest and latest activity
+	first, last time.Time // start and latest activity
 	lastClock   time.Time // stream time when the last activity was applied
 	known       identity  // values reported by the chat's events so far
 	contact     *contact  // nil until the chat belongs to a person
 
-	started      bool // a user action has started the chat
-	proactive    bool // the bot sent a proactive message before the chat started
-	userMessages int
+	started       bool // a user action, or a reaction to a postscript, has started the chat
+	hasPostscript bool // the chat starts if somebody reacts
+	proactive     bool // the bot sent a proactive message before the chat started
+	userMessages  int
 
-	waitsForAnswer bool
-	unanswered     time.Time           // time of the first unanswered user message
+	unanswered     []time.Time         // times of the unanswered user messages
+	isTypedRating  bool                // the only unanswered message is a CSAT rating
 	lastMessage    map[string]*message // latest message by sender
 	lastAnswer     *answer             // the bot's last message that is not proactive
 	reply          reply               // the bot's latest reply
@@ -137,8 +138,8 @@ func (f *model) isTooLateFor(c *chat, ev timedEvent) bool {
 	return ev.at.Sub(c.last) >= f.timeout(c)
 }
 
-// start counts a chat as started, which happens at its first user action. It forgets the CSAT
-// rating of any earlier chat with the same ID, so that the new chat can be rated afresh.
+// start counts a chat as started. It forgets the CSAT rating of any earlier chat with the same ID, so
+// that the new chat can be rated afresh.
 func (f *model) start(c *chat, ev timedEvent) {
 	c.started = true
 	f.csat = slices.DeleteFunc(f.csat, func(v *csatRating) bool { return v.key == c.key })
@@ -188,15 +189,17 @@ func (f *model) countTopic(c *chat, outcome string) {
 	f.series.add("bot_topic_chats_total", c.pair.labels(labels{"topic": topic, "outcome": outcome}), 1)
 }
 
+func (c *chat) isEscalated() bool { return c.asked || c.operatorTookPart }
+
 func (c *chat) outcome(reported string) string {
 	switch {
-	case c.asked || c.operatorTookPart:
+	case c.isEscalated():
 		return "escalated"
 	case c.userMessages == 0:
 		return "unengaged"
 	case reported != "":
 		return reported
-	case c.waitsForAnswer || c.reply.isFallback():
+	case c.needsAnswer() || c.reply.isFallback():
 		return "abandoned"
 	}
 	return "contained"

@@ -48,10 +48,18 @@ func (c *chat) cause(ev timedEvent) string {
 		return "direct"
 	case c.clickedForHelp:
 		return "operator_button"
-	case c.reply.isFallback():
+	case c.reply.isFallback(), c.isNotice(ev):
 		return "after_fallback"
 	}
 	return "direct"
+}
+
+// isNotice reports whether the bot's latest reply came right after a fallback, and only announced a request.
+func (c *chat) isNotice(request timedEvent) bool {
+	if len(c.reply.messages) == 0 || c.reply.ended {
+		return false
+	}
+	return c.reply.messages[0].followsFallback && request.at.Sub(c.lastAnswer.at).Abs() <= sameTurn
 }
 
 // requestTakeover makes the chat wait for a human agent, unless it is already waiting or an agent

@@ -61,7 +61,8 @@ func Defaults() Options {
 	}
 }
 
-var messengers = []string{"whatsapp", "messenger", "instagram", "telegram", "viber", "line", "wechat", "rcs", "sms", "email"}
+var messengers = []string{"whatsapp", "messenger", "instagram", "telegram", "viber", "line", "wechat", "rcs", "sms", "email",
+	"facebook", "facebookpage", "twiliosms"}
 
 func (o Options) isMessenger(channel string) bool {
 	list := o.UserSessions
