@@ -129,6 +129,7 @@ func (r *Reader) endChats(f *session.Fact, explicit bool) {
 		}
 		delete(r.open, end.Session)
 		c.End = *end
+		c.Start = end.Start
 		c.Ended = true
 		c.endedAt = f.Clock
 		c.copyTotals() // frees their spare capacity
@@ -138,9 +139,14 @@ func (r *Reader) endChats(f *session.Fact, explicit bool) {
 
 func (r *Reader) addEvent(f *session.Fact) {
 	c := r.recordFor(f)
-	r.notePause(c, f.Clock, f.Session != 0)
+	isActivity := f.Session != 0
+	if earlier := c.ratedInstead(f.Kind); earlier != nil {
+		c = earlier
+		isActivity = false
+	}
+	r.notePause(c, f.Clock, isActivity)
 	c.events++
-	if f.Session != 0 {
+	if isActivity {
 		r.addActivity(c, f)
 	}
 	r.addAttributes(c, f)
@@ -153,8 +159,9 @@ func (r *Reader) addEvent(f *session.Fact) {
 // recordFor returns the record that an event belongs to, and creates it if necessary.
 func (r *Reader) recordFor(f *session.Fact) *Record {
 	key := maphash.Comparable(r.seed, [3]string{f.Bot, f.Channel, f.Chat})
-	if c := r.latest[key]; c != nil && !c.precedes(f) {
-		return c
+	previous := r.latest[key]
+	if previous != nil && !previous.precedes(f) {
+		return previous
 	}
 	c := &Record{ID: strings.Clone(f.Chat), Start: f.At, Last: f.Clock, Parts: make([]Part, 1), key: key}
 	c.Values = append(make([]uint32, 0, 12), r.Intern(DimensionValue{Bot, f.Bot, ""}), r.Intern(DimensionValue{Channel, f.Channel, ""}))
@@ -162,6 +169,9 @@ func (r *Reader) recordFor(f *session.Fact) *Record {
 		return c
 	}
 	r.latest[key] = c
+	if previous != nil {
+		c.lastStarted = cmp.Or(previous.lastStarted, previous)
+	}
 	if f.Session == 0 {
 		r.enqueue(c, f.Clock)
 	}
@@ -173,18 +183,18 @@ func (r *Reader) addActivity(c *Record, f *session.Fact) {
 	if !c.IsChat() {
 		r.open[f.Session] = c
 		c.End.Session = f.Session
-		c.Start = f.At
 		c.Source = r.Name(f.Source)
 	}
-	c.Start = min(c.Start, f.At)
 	c.Last = f.Clock
 	if end, ok := r.set.Provisional(f); ok {
 		c.End = end
+		c.Start = end.Start
 	}
 	c.Initiator = max(c.Initiator, f.Initiator)
-	c.Answered = c.Answered || f.IsFirstAnswer
+	c.Answered = c.Answered || f.IsFirstAnswer || f.IsStaleAnswer
 	if f.Initiator != session.NotStarted {
 		c.StartedAt = f.Clock
+		c.lastStarted = nil
 	}
 	if f.FirstRequest {
 		c.RequestedAt = f.Clock
@@ -221,6 +231,8 @@ func (r *Reader) emit(c *Record) {
 	if r.Selects(c.SegmentOfEvents) {
 		r.Matched += int(c.events)
 	}
+	c.isEmitted = true
+	c.lastStarted = nil
 	r.Emit(c)
 }
 

@@ -108,3 +108,32 @@ func TestObserverAlsoGetsTheFactsOfOtherBots(t *testing.T) {
 	scenario.Apply(t, set, `08:00:00 bank web a message.bot`)
 	require.Equal(t, []string{"bank"}, bots)
 }
+
+func TestRatingAfterAPostscriptBelongsToTheChatThatEnded(t *testing.T) {
+	const chat = `08:00:00 shop sms a message.bot "proactive":true
+		09:00:00 shop sms a message.user "user":"ada"
+		09:00:01 shop sms a message.bot
+		09:00:05 shop sms a chat.ended
+		09:01:00 shop sms a message.user "user":"ada"
+		`
+	const rating = `shop sms a csat.submitted "score":2`
+	votes := KPINamed("CSAT score").PerChat.Denominator
+	for name, c := range map[string]struct {
+		rest string
+		want []string
+	}{
+		"typed rating": {"09:01:01 " + rating, []string{"09:00:00 started=true votes=1", "09:01:00 started=false votes=0"}},
+		"after thanks": {"15:00:00 " + rating, []string{"09:00:00 started=true votes=1", "09:01:00 started=false votes=0"}},
+		"after a new chat": {"09:01:02 shop sms a message.bot\n09:02:00 " + rating,
+			[]string{"09:00:00 started=true votes=0", "09:01:00 started=true votes=1"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r, records := readStory(t, Options{Tallies: []*collectors.Tally{votes}}, chat+c.rest)
+			var got []string
+			for _, record := range records {
+				got = append(got, fmt.Sprintf("%s started=%t votes=%v", timeOfDay(record.Start), record.End.Started, r.Counter(votes, "").In(record)))
+			}
+			assert.Equal(t, c.want, got)
+		})
+	}
+}

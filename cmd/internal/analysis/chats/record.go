@@ -46,8 +46,10 @@ type Record struct {
 
 	routing
 	earlier          *Record // the state at the start of the latest pause; see Options.Quiet
-	changed, endedAt int64   // stream times of the latest event, even if it came late, and of the chat's end
-	key              uint64  // hash of the bot, the channel and the chat ID
+	lastStarted      *Record // the previous chat with this ID, until this chat starts
+	isEmitted        bool
+	changed, endedAt int64  // stream times of the latest event, even if it came late, and of the chat's end
+	key              uint64 // hash of the bot, the channel and the chat ID
 	events           uint32
 	queued           uint32 // how often the record is in Reader.closed
 }
@@ -60,6 +62,19 @@ func (c *Record) isOpen() bool { return c.IsChat() && !c.Ended }
 // precedes reports whether an event with the record's chat ID belongs to a later chat.
 func (c *Record) precedes(f *session.Fact) bool {
 	return c.IsChat() && f.Session != 0 && f.Session != c.End.Session
+}
+
+// ratedInstead returns the earlier chat to which an event belongs, or nil. A postscript or a campaign opens a chat without
+// starting it, so a survey and the ratings still refer to the chat before.
+func (c *Record) ratedInstead(kind event.Kind) *Record {
+	earlier := c.lastStarted
+	if earlier == nil || earlier.isEmitted || !earlier.End.Started {
+		return nil
+	}
+	if kind == event.CSATOffered || kind == event.CSATSubmitted || kind == event.FeedbackGiven {
+		return earlier
+	}
+	return nil
 }
 
 func (c *Record) copyTotals() {
