@@ -20,7 +20,7 @@ const (
 
 // rulesVersion must be incremented whenever the same messages lead to a different state although the
 // encoding is unchanged, so that replicas with different counting rules are not compared.
-const rulesVersion = 3
+const rulesVersion = 4
 
 // StateVersion identifies the counting rules and the checkpoint encoding. Two builds with the same
 // StateVersion produce identical bytes from the same messages.
@@ -64,7 +64,7 @@ func (s *Set) optionalState(section string) metric.Saver {
 // checkpoint. The large tables are copy-on-write, so their sections can be written later while the
 // Set continues to change.
 func (s *Set) Sections() []codec.Section {
-	return slices.Concat(s.smallSections(), s.sessions.Sections(), s.profiles.sections())
+	return slices.Concat(s.smallSections(), s.sessions.Sections(), s.profiles.sections(), s.recount.sections())
 }
 
 // smallSections returns the checkpoint sections for the metrics and the bot and channel names. It
@@ -180,6 +180,7 @@ type RawSection struct {
 // apply from the next message on, and existing counts are kept. s must not be used afterwards.
 func (s *Set) Reconfigure(cfg Config) *Set {
 	next := New(cfg)
+	next.recount = s.recount
 	next.onClock = s.onClock
 	next.onFact = s.onFact
 	next.onLost = s.onLost
@@ -211,6 +212,9 @@ func (s *Set) Restore(saved []RawSection) error {
 		}
 		has := func(name string) bool {
 			return slices.ContainsFunc(saved, func(v RawSection) bool { return v.Name == name })
+		}
+		if err := s.restoreRecount(has, read); err != nil {
+			return err
 		}
 		return s.profiles.restore(has, read)
 	})

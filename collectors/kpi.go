@@ -154,6 +154,8 @@ type Series struct {
 	Where  []Match
 	Minus  bool    // whether the term is subtracted
 	UpTo   float64 // if set, ReadCount only counts the observations up to this histogram bucket bound
+	// Optional marks a subtracted term whose metric older releases lack. It is 0 where its series are missing.
+	Optional bool
 
 	// Legacy lists the counters that reports query instead of Metric for periods before Metric was
 	// introduced. It is set for the gauges of ratings. The counters only include first ratings, so
@@ -250,6 +252,11 @@ func (c Count) Without(o Count) Count {
 		c.Series[i].Minus = true
 	}
 	return c
+}
+
+// withoutOptional returns c minus a counter that older releases lack. See [Series.Optional].
+func (c Count) withoutOptional(d *metric.Def) Count {
+	return c.And(Count{[]Series{{Metric: d, Minus: true, Optional: true}}})
 }
 
 // Failed selects the calls that have a non-empty error label.

@@ -12,6 +12,8 @@ var (
 	Messages = metric.Counter("bot_messages_total",
 		"Number of chat messages, by sender. The sender 'operator' is a human agent.",
 		metric.EnumLabel[event.Sender]("sender"))
+	ProactiveMessages = metric.Counter("bot_proactive_messages_total",
+		"Number of bot messages that were marked as proactive, such as campaigns and reminders. The fallback rate leaves them out.")
 	MessageInputs = metric.Counter("bot_message_inputs_total",
 		"Number of user messages, by input type.",
 		metric.EnumLabel[event.Input]("input"))
@@ -58,21 +60,29 @@ var TrafficBaseline = &Baseline{
 	kinds:    []event.Kind{event.MessageUser},
 }
 
+const messagesModule = "messages"
+
 func newMessages(d deps) *Module {
 	sent := metric.NewCounterVec1[event.Sender](Messages, d.pairs)
+	proactive := metric.NewCounterVec(ProactiveMessages, d.pairs)
 	inputs := metric.NewCounterVec1[event.Input](MessageInputs, d.pairs)
 	daily := metric.NewHistogramVec(UserMessages, d.pairs)
 	return &Module{
-		Name: "messages", Title: "Messages",
-		families: []metric.Family{sent, inputs, daily},
+		Name: messagesModule, Title: "Messages",
+		families: []metric.Family{sent, proactive, inputs, daily},
+		optional: []metric.Family{proactive},
 		kinds:    messageKinds,
 		count: func(f *session.Fact) {
 			for _, d := range f.Days {
 				daily.Observe(d.Pair, d.Messages, d.Users)
 			}
-			if !f.IsContinuation {
-				sent.Inc(f.Pair, f.Kind.Sender())
-				inputs.Inc(f.Pair, f.Input)
+			if f.IsContinuation {
+				return
+			}
+			sent.Inc(f.Pair, f.Kind.Sender())
+			inputs.Inc(f.Pair, f.Input)
+			if f.Proactive {
+				proactive.Inc(f.Pair)
 			}
 		},
 		Signals: []Signal{

@@ -1,6 +1,9 @@
 package collectors
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 // MinSampleSize is the smallest denominator, such as the number of chats or ratings, for which a
 // ratio is compared between two periods.
@@ -15,7 +18,7 @@ const (
 
 // Testable reports whether a change in the KPI between two periods can be tested for statistical
 // significance. This is true for ratios and scores whose denominator is a single count, such as the
-// number of chats. It is false for rolling windows of users, because the two samples overlap and
+// number of chats, or a part of one. It is false for rolling windows of users, because the two samples overlap and
 // the number of known users grows from week to week. A score without a direction is testable only
 // for each evaluator, because the average of all evaluators also moves when their mix changes.
 func (k KPI) Testable() bool {
@@ -23,7 +26,8 @@ func (k KPI) Testable() bool {
 		return false
 	}
 	hasFixedScale := k.Unit == UnitRatio || k.Unit == UnitScore
-	return len(k.Denominator.Series) == 1 && hasFixedScale && !k.Windowed()
+	added := slices.DeleteFunc(slices.Clone(k.Denominator.Series), func(s Series) bool { return s.Minus })
+	return len(added) == 1 && hasFixedScale && !k.Windowed()
 }
 
 // noiseFactor returns the constant that sets how large a change must be for [KPI.Significance] to

@@ -114,7 +114,7 @@ func chatsBoard(b *board) {
 		"- **Containment rate**: percentage of engaged chats that were neither escalated nor abandoned.\n"+
 		"- **Abandonment rate**: percentage of engaged chats in which the bot did not answer or did not understand the last user "+
 		"message.\n"+
-		"- **Fallback rate**: percentage of bot messages saying that the bot did not understand.").
+		"- **Fallback rate**: percentage of bot messages, except proactive ones, saying that the bot did not understand.").
 		kpi("Chats", collectors.Chats, bar(primary)...).
 		kpi("Containment rate", collectors.Containment).
 		kpi("Abandonment rate", collectors.AbandonedChats).

@@ -25,8 +25,8 @@ func (b *board) botTable() *panel {
 	p := b.table("Bots and channels in the last hours", "Status of each bot and channel. User messages, unanswered questions and "+
 		"LLM errors cover the last hour, and the other columns the last 3 hours. Rows with firing alerts come first.\n\n"+
 		"- **Unanswered**: percentage of questions that neither the bot nor a human agent has answered. Consecutive messages from a user "+
-		"count as one question.\n"+
-		"- **Fallback rate**: percentage of bot messages saying that the bot did not understand.\n"+
+		"count as one question. A thank-you or a typed rating counts too, so a healthy bot can be above 0%.\n"+
+		"- **Fallback rate**: percentage of bot messages, except proactive ones, saying that the bot did not understand.\n"+
 		"- **Abandonment rate**: percentage of engaged chats that ended with an unanswered message or a fallback.\n"+
 		"- **Handover rate**: percentage of chats with a request for a human agent.\n"+
 		"- **Handover wait**: percentile of the wait for a human agent.\n"+

@@ -59,7 +59,7 @@ func TestQueriesAreShort(t *testing.T) {
 			return
 		}
 		if strings.Contains(q.Expr, promql.End) && strings.Contains(q.Expr, "kpi=") { // these queries also look for an incident
-			require.LessOrEqual(t, len(q.Expr), 1000, where)
+			require.LessOrEqual(t, len(q.Expr), 1000+perSenderFilter*strings.Count(q.Expr, "proactive"), where)
 			return
 		}
 		if *q.LegendFormat == topLegend || strings.Contains(q.Expr, ":$__interval]") && *q.Instant { // these have three or more counters

@@ -123,6 +123,10 @@ func (s Scope) count(c collectors.Count, k collectors.KPI, w, ago Window, by []m
 		switch {
 		case i == 0:
 			sum = e
+		case from.Optional && len(by) == 0:
+			sum = sum.Sub(e.Or(s.zero(nil, w, nil)))
+		case from.Optional:
+			sum = sum.Sub(e).Or(sum)
 		case from.Minus:
 			sum = sum.Sub(e)
 		default:

@@ -45,7 +45,8 @@ func (a shareAlert) description(w Duration) string {
 // whole returns the denominator in a window.
 func (a shareAlert) whole(sel selection, w Duration) promql.Expr {
 	whole := sel.count(a.kpi.Denominator, w, 0, a.per...)
-	if parts := a.kpi.Denominator.Series; len(parts) == 2 && parts[0].Metric.PerPair() { // they have the same labels
+	parts := a.kpi.Denominator.Series
+	if len(parts) == 2 && parts[0].Metric.PerPair() && !parts[1].Minus { // they have the same labels
 		increase := func(i int) promql.Expr { return sel.scope.Series(parts[i]).Increase(w.window()) }
 		whole = increase(0).Add(increase(1)).Sum(sel.perBot(a.per...)...)
 	}

@@ -238,26 +238,34 @@ func kpiAlerts() []alertSpec {
 
 // noAnswers adds the rules for BotSilent, which fires if users write but the bot does not answer.
 // Greetings and proactive messages do not count as answers, because a broken bot may still send
-// them. New chats must have started, and human agents must not have answered most questions. The bot
+// them. Several users must have written, and human agents must not have answered most questions. The bot
 // must also have answered before, because some producers never report bot messages.
 func (sel selection) noAnswers(s NoAnswers) {
 	answers := collectors.TimeToAnswer.Denominator
+	// An unanswered question soon after the end of a chat starts no chat, so returning users show only in this count.
+	// It leaves out the answers to a survey.
+	questions := collectors.All(collectors.Questions).Without(collectors.All(collectors.CSATScore))
 	add := func(w Duration, minCount, newChats float64, before Duration) {
 		e := sel.count(collectors.UserMessageCount.Numerator, w, 0).Where(">=", minCount)
-		e = sel.withMinCount(e, collectors.Chats.Numerator, w, 0, newChats).
-			And(sel.count(answers, w, 0).Where("==", 0)).And(sel.count(answers, before, 0).Where(">", 0))
+		hasUsers := sel.count(collectors.Chats.Numerator, w, 0).Where(">=", newChats)
+		orQuestions := ""
+		if w < day { // after a day of silence, no message follows the end of an answered chat
+			hasUsers = hasUsers.Or(sel.count(questions, w, 0).Where(">=", minCount))
+			orQuestions = " or were all separate questions"
+		}
+		e = e.And(hasUsers).And(sel.count(answers, w, 0).Where("==", 0)).And(sel.count(answers, before, 0).Where(">", 0))
 		byAnyone := sel.count(collectors.All(collectors.ResponseTime), w, 0)
 		e = e.Unless(byAnyone.Compare(">", promql.Number(0.5).Mul(sel.count(collectors.All(collectors.Questions), w, 0))))
 		sel.addAlert(Alert{
 			Window: w.String(), Module: "chats", Settings: s, Expr: e, period: w,
 			Summary: botChannelPrefix + "no responses for " + w.amount() + ", although users sent {{ $value | printf \"%.0f\" }} messages.",
-			Description: fmt.Sprintf("In the last %s, users started new chats, but the bot did not respond to any message. "+
+			Description: fmt.Sprintf("In the last %s, users wrote, but the bot did not respond to any message. "+
 				"The threshold is %s user messages.", w.words(), formatNumber(minCount)),
 			Meaning: "Users send messages, but the bot does not respond to any of them.",
-			Threshold: fmt.Sprintf("the bot has not responded for %s. In that period, users must have sent at least %s messages and "+
-				"started %s or more chats, and human agents must have answered at most half of the questions. "+
+			Threshold: fmt.Sprintf("the bot has not responded for %s. In that period, users must have sent at least %s messages, which "+
+				"started %s or more chats%s, and human agents must have answered at most half of the questions. "+
 				"The bot must also have responded at some time in the last %s",
-				w, formatNumber(minCount), formatNumber(newChats), before),
+				w, formatNumber(minCount), formatNumber(newChats), orQuestions, before),
 		})
 	}
 	add(s.Window, s.MinCount, 3, day)

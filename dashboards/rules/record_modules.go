@@ -31,7 +31,9 @@ var records = []struct {
 	}},
 	{"chats", func(r *recorder, windows []Duration) {
 		r.increase(count(collectors.Chats.Numerator), 5*minute)
-		r.kpi(collectors.FallbackRate, hour)
+		ofAllMessages := collectors.FallbackRate
+		ofAllMessages.Denominator = collectors.BotMessageCount.Numerator // a released series keeps its formula
+		r.kpi(ofAllMessages, hour)
 		r.kpi(collectors.AbandonedChats, 6*hour)
 		r.kpi(collectors.Containment)
 		ended := collectors.All(collectors.ChatsOutcome).Is("outcome", session.Contained, session.Resolved) // excludes transferred chats

@@ -136,7 +136,7 @@ func TestDefaultRuleFilesAreSmall(t *testing.T) {
 	// those on the first line have 150 characters that keep their hysteresis working with an external cluster label.
 	longer := map[string]int{
 		"BotModelErrorsHigh": 904, "BotCSATLow": 757, "BotNegativeFeedbackHigh": 751, "BotChatsAbandoned": 734, "BotToolErrorsHigh": 725,
-		"BotModelCostHigh": 749, "BotHandoverUnanswered": 1170, "BotEventsRejectedHigh": 705,
+		"BotModelCostHigh": 749, "BotHandoverUnanswered": 1170, "BotEventsRejectedHigh": 705, "BotSilent": 806, "BotFallbackRateHigh": 909,
 	}
 	files, err := defaultFiles()
 	require.NoError(t, err)

@@ -131,6 +131,9 @@ func (d *Day) seeds(terms []baselineTerm, r Range) (seeds []collectors.BaselineS
 			if amount == 0 || amount > math.MaxUint32 {
 				continue
 			}
+			if target.term.Minus {
+				amount = -amount
+			}
 			seed := collectors.BaselineSeed{BaselineSubject: target.subject, At: p.Step.Start()}
 			if target.term.isNumerator {
 				seed.Sum = uint32(amount) // a negative amount wraps around, and so does the sum to which it is added

@@ -197,7 +197,7 @@ func (l *ledger) leadingTerm(kpi int) int {
 func (l *ledger) sum(terms []int, group string, from, to snapshot) (sum float64, ok bool) {
 	for _, i := range terms {
 		v, ok := l.change(i, group, from, to)
-		if !ok {
+		if !ok && !l.terms[i].series.Optional {
 			return 0, false
 		}
 		if l.terms[i].series.Minus {

@@ -35,6 +35,7 @@ var (
 	botMessages = source{3, rate(0.06), 1, increments{
 		`bot_fallbacks_total`:              {1, 0},
 		`bot_messages_total{sender="bot"}`: {1, 1},
+		`bot_proactive_messages_total`:     {0, 0},
 	}, subjects{{kpi: collectors.FallbackBaseline}: {1, 0}}}
 	feedback = source{0.25, rate(0.2), 1, increments{
 		`bot_feedback_total{rating="negative"}`:   {1, 0},

@@ -6,12 +6,16 @@ import (
 	"hash/crc32"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
@@ -201,6 +205,50 @@ func (c circumstance) check(t *testing.T, m monitoring, f failure) cell {
 		return cell{text + ", ends", false}
 	}
 	return cell{text, delay <= limit}
+}
+
+// A question that comes soon after the end of a chat starts no chat unless it is answered, and BotSilent must not wait for new chats.
+func TestBotThatEndsEveryChatDiesWithOnlyReturningUsers(t *testing.T) {
+	const users, interval, death, end = 75, 25, 2 * hour, 4 * hour
+	question := event.Event{Kind: event.MessageUser}
+	ended := event.Event{Kind: event.ChatEnded}
+	for name, c := range map[string]struct {
+		afterDeath []event.Event
+		attempts   int
+		fires      bool
+	}{
+		"users give up":                    {[]event.Event{question}, 1, true},
+		"users retry":                      {[]event.Event{question}, 4, true},
+		"the gateway still ends the chats": {[]event.Event{question, ended}, 4, true},
+		"users only answer a survey":       {[]event.Event{question, {Kind: event.CSATSubmitted, Score: 5, Scale: 5}}, 1, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := monitoring{rules: loadRules(t, "BotSilent", ""), scrapeInterval: 1, evaluationInterval: 1}
+			set := collectors.New(collectors.Defaults())
+			scraper := m.newSetScraper(end)
+			for minute := range end {
+				scraper.scrape(set, minute)
+				events := []event.Event{question, {Kind: event.MessageBot}, ended}
+				if minute >= death {
+					events = c.afterDeath
+				}
+				for user := minute % interval; user < users && minute < death+c.attempts*interval; user += interval {
+					for i, e := range events {
+						e.Bot, e.Channel, e.Chat = "shop", "web", strconv.Itoa(user)
+						set.Apply(timeOf(minute).Add(time.Duration(user/interval*10+i+1)*time.Second).UnixNano(), &e, nil)
+					}
+				}
+			}
+			alerts := m.evaluate(t, sorted(scraper.history), period{hour, end}).Alerts()
+			if !c.fires {
+				assert.Empty(t, alerts)
+				return
+			}
+			assert.True(t, slices.ContainsFunc(alerts, func(a promtest.Alert) bool {
+				return a.Labels.Get("severity") == "critical" && lasting(death, 12).contains(minuteOf(a.From))
+			}), "expected a critical alert within 12 minutes, got %v", alerts)
+		})
+	}
 }
 
 // checkFailureTable prints the hours until each notification, and checks the goal, if all cells have run.

@@ -7,7 +7,11 @@ groups:
       - alert: BotSilent
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[10m])) >= 20
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[10m])) >= 3
+          and (
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[10m])) >= 3
+            or sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[10m]))
+            - sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[10m])) >= 20
+          )
           and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[10m])) == 0
           and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
           unless sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count[10m]))
@@ -20,7 +24,7 @@ groups:
         annotations:
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 10 minutes, although users sent {{ $value | printf "%.0f" }} messages.'
           description: >-
-            In the last 10 minutes, users started new chats, but the bot did not respond to any message. The threshold is 20 user messages.
+            In the last 10 minutes, users wrote, but the bot did not respond to any message. The threshold is 20 user messages.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time())) - 600`
@@ -32,7 +36,11 @@ groups:
       - alert: BotSilent
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[45m])) >= 15
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[45m])) >= 3
+          and (
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[45m])) >= 3
+            or sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[45m]))
+            - sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[45m])) >= 15
+          )
           and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[45m])) == 0
           and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
           unless sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count[45m]))
@@ -45,7 +53,7 @@ groups:
         annotations:
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 45 minutes, although users sent {{ $value | printf "%.0f" }} messages.'
           description: >-
-            In the last 45 minutes, users started new chats, but the bot did not respond to any message. The threshold is 15 user messages.
+            In the last 45 minutes, users wrote, but the bot did not respond to any message. The threshold is 15 user messages.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time())) - 2700`
@@ -57,7 +65,11 @@ groups:
       - alert: BotSilent
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) >= 5
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 1
+          and (
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 1
+            or sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[1d]))
+            - sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[1d])) >= 5
+          )
           and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) == 0
           and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[7d])) > 0
           unless sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count[1d]))
@@ -70,7 +82,7 @@ groups:
         annotations:
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 1 day, although users sent {{ $value | printf "%.0f" }} messages.'
           description: >-
-            In the last day, users started new chats, but the bot did not respond to any message. The threshold is 5 user messages.
+            In the last day, users wrote, but the bot did not respond to any message. The threshold is 5 user messages.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time()))
@@ -145,7 +157,13 @@ groups:
       - alert: BotFallbackRateHigh
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (increase(bot_fallbacks_total[1h]))
-          / (sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100) > 0.2
+          / (
+            (
+              sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h]))
+              - sum by (cluster, namespace, job, bot, channel) (increase(bot_proactive_messages_total[1h]))
+              or sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h]))
+            ) >= 100
+          ) > 0.2
           unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="fallback"}[1h]) == 0
           or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="fallback"}) > 0.17
           and on (cluster, namespace, job, bot, channel) (

@@ -11,6 +11,8 @@ groups:
         expr: min_over_time(bot_users_new_total[10m]) unless bot_users_new_total offset 10m
       - record: instance:bot_messages_total:new
         expr: min_over_time(bot_messages_total[10m]) unless bot_messages_total offset 10m
+      - record: instance:bot_proactive_messages_total:new
+        expr: min_over_time(bot_proactive_messages_total[10m]) unless bot_proactive_messages_total offset 10m
       - record: instance:bot_message_inputs_total:new
         expr: min_over_time(bot_message_inputs_total[10m]) unless bot_message_inputs_total offset 10m
       - record: instance:bot_user_messages_bucket:new
@@ -43,11 +45,11 @@ groups:
         expr: min_over_time(bot_response_seconds_bucket[10m]) unless bot_response_seconds_bucket offset 10m
       - record: instance:bot_response_seconds_sum:new
         expr: min_over_time(bot_response_seconds_sum[10m]) unless bot_response_seconds_sum offset 10m
-      - record: instance:bot_response_seconds_count:new
-        expr: min_over_time(bot_response_seconds_count[10m]) unless bot_response_seconds_count offset 10m
   - name: bot-totals.rules.slow.2
     interval: 2m
     rules:
+      - record: instance:bot_response_seconds_count:new
+        expr: min_over_time(bot_response_seconds_count[10m]) unless bot_response_seconds_count offset 10m
       - record: instance:bot_questions_total:new
         expr: min_over_time(bot_questions_total[10m]) unless bot_questions_total offset 10m
       - record: instance:bot_fallbacks_total:new
@@ -92,11 +94,11 @@ groups:
         expr: min_over_time(bot_handover_unanswered_total[10m]) unless bot_handover_unanswered_total offset 10m
       - record: instance:bot_user_returns_total:new
         expr: min_over_time(bot_user_returns_total[10m]) unless bot_user_returns_total offset 10m
-      - record: instance:bot_reviewable_responses_total:new
-        expr: min_over_time(bot_reviewable_responses_total[10m]) unless bot_reviewable_responses_total offset 10m
   - name: bot-totals.rules.slow.3
     interval: 2m
     rules:
+      - record: instance:bot_reviewable_responses_total:new
+        expr: min_over_time(bot_reviewable_responses_total[10m]) unless bot_reviewable_responses_total offset 10m
       - record: instance:bot_feedback_total:new
         expr: min_over_time(bot_feedback_total[10m]) unless bot_feedback_total offset 10m
       - record: instance:bot_feedback_changes_total:new
@@ -135,11 +137,11 @@ groups:
         expr: min_over_time(bot_llm_cache_read_tokens_total[10m]) unless bot_llm_cache_read_tokens_total offset 10m
       - record: instance:bot_llm_cache_write_tokens_total:new
         expr: min_over_time(bot_llm_cache_write_tokens_total[10m]) unless bot_llm_cache_write_tokens_total offset 10m
-      - record: instance:bot_llm_reasoning_tokens_total:new
-        expr: min_over_time(bot_llm_reasoning_tokens_total[10m]) unless bot_llm_reasoning_tokens_total offset 10m
   - name: bot-totals.rules.slow.4
     interval: 2m
     rules:
+      - record: instance:bot_llm_reasoning_tokens_total:new
+        expr: min_over_time(bot_llm_reasoning_tokens_total[10m]) unless bot_llm_reasoning_tokens_total offset 10m
       - record: instance:bot_llm_duration_seconds_bucket:new
         expr: min_over_time(bot_llm_duration_seconds_bucket[10m]) unless bot_llm_duration_seconds_bucket offset 10m
       - record: instance:bot_llm_duration_seconds_sum:new
@@ -184,11 +186,11 @@ groups:
         expr: min_over_time(bot_events_total[10m]) unless bot_events_total offset 10m
       - record: instance:bot_events_rejected_total:new
         expr: min_over_time(bot_events_rejected_total[10m]) unless bot_events_rejected_total offset 10m
-      - record: instance:bot_events_duplicate_total:new
-        expr: min_over_time(bot_events_duplicate_total[10m]) unless bot_events_duplicate_total offset 10m
   - name: bot-totals.rules.slow.5
     interval: 2m
     rules:
+      - record: instance:bot_events_duplicate_total:new
+        expr: min_over_time(bot_events_duplicate_total[10m]) unless bot_events_duplicate_total offset 10m
       - record: instance:bot_events_ignored_total:new
         expr: min_over_time(bot_events_ignored_total[10m]) unless bot_events_ignored_total offset 10m
       - record: instance:bot_events_clamped_total:new

@@ -90,6 +90,10 @@ func readRecords(events []event.Event, o Options, timeOut bool) (*Reader, *colle
 // metricValue returns the value of a count in the metrics.
 func metricValue(set *collectors.Set, count collectors.Count) (total float64) {
 	for _, s := range count.Series {
+		sign := 1.0
+		if s.Minus {
+			sign = -1
+		}
 		family := set.Families()[slices.IndexFunc(set.Families(), func(f metric.Family) bool { return f.Def() == s.Metric })]
 		for i := range family.Len() {
 			labels := family.Labels(nil, i)
@@ -104,7 +108,7 @@ func metricValue(set *collectors.Set, count collectors.Count) (total float64) {
 				family.Read(i, &h)
 				total += map[collectors.Read]float64{collectors.ReadCount: float64(h.Count), collectors.ReadSum: h.Sum}[s.Read]
 			case metric.Scalars:
-				total += family.Read(nil, set.Clock())[i]
+				total += sign * family.Read(nil, set.Clock())[i]
 			}
 		}
 	}

@@ -44,7 +44,7 @@ func talliesToKeep() (list []*collectors.Tally) {
 		&csatScore, &positiveFeedback, &fallbackRate, &llmErrors, &toolErrors, &responseTime, &missedHandovers, &blockedChecks,
 		&successfulRuns, &chats.RepeatedRate, &chats.UnpricedRate, &chats.TokensPerChat, &chats.CostPerChat, &chats.ChatsWithCost,
 		&chats.ChatsWithKind, &chats.ScoreByEvaluator, &chats.ChatsWithCustom, &chats.LabelShare, &handoverWait, &flaggedChecks,
-		&surveyResponses,
+		&surveyResponses, &chats.BotMessagesPerChat,
 	}
 	for _, m := range measures {
 		for _, t := range []*collectors.Tally{m.PerChat.Numerator, m.PerChat.Denominator} {

@@ -572,7 +572,11 @@ groups:
                 uid: prometheus
               expr: |-
                 sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[10m])) >= 20
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[10m])) >= 3
+                and (
+                  sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[10m])) >= 3
+                  or sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[10m]))
+                  - sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[10m])) >= 20
+                )
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[10m])) == 0
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
                 unless sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count[10m]))
@@ -620,7 +624,7 @@ groups:
         annotations:
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no responses for 10 minutes, although users sent {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages.'
           description: >-
-            In the last 10 minutes, users started new chats, but the bot did not respond to any message. The threshold is 20 user messages.
+            In the last 10 minutes, users wrote, but the bot did not respond to any message. The threshold is 20 user messages.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-chats
@@ -647,7 +651,11 @@ groups:
                 uid: prometheus
               expr: |-
                 sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[45m])) >= 15
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[45m])) >= 3
+                and (
+                  sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[45m])) >= 3
+                  or sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[45m]))
+                  - sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[45m])) >= 15
+                )
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[45m])) == 0
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
                 unless sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count[45m]))
@@ -695,7 +703,7 @@ groups:
         annotations:
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no responses for 45 minutes, although users sent {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages.'
           description: >-
-            In the last 45 minutes, users started new chats, but the bot did not respond to any message. The threshold is 15 user messages.
+            In the last 45 minutes, users wrote, but the bot did not respond to any message. The threshold is 15 user messages.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-chats
@@ -722,7 +730,11 @@ groups:
                 uid: prometheus
               expr: |-
                 sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) >= 5
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 1
+                and (
+                  sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 1
+                  or sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[1d]))
+                  - sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[1d])) >= 5
+                )
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) == 0
                 and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[7d])) > 0
                 unless sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count[1d]))
@@ -770,7 +782,7 @@ groups:
         annotations:
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no responses for 1 day, although users sent {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages.'
           description: >-
-            In the last day, users started new chats, but the bot did not respond to any message. The threshold is 5 user messages.
+            In the last day, users wrote, but the bot did not respond to any message. The threshold is 5 user messages.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-chats
@@ -946,7 +958,13 @@ groups:
                 uid: prometheus
               expr: |-
                 sum by (cluster, namespace, job, bot, channel) (increase(bot_fallbacks_total[1h]))
-                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100) > 0.2
+                / (
+                  (
+                    sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h]))
+                    - sum by (cluster, namespace, job, bot, channel) (increase(bot_proactive_messages_total[1h]))
+                    or sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h]))
+                  ) >= 100
+                ) > 0.2
                 unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="fallback"}[1h]) == 0
                 or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="fallback"}) > 0.17
                 and on (cluster, namespace, job, bot, channel) (

@@ -245,7 +245,11 @@ spec:
         - alert: BotSilent
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[10m]))) >= 20
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[10m]))) >= 3
+            and (
+              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[10m]))) >= 3
+              or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[10m])))
+              - sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[10m]))) >= 20
+            )
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[10m]))) == 0
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) > 0
             unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[10m])))
@@ -258,7 +262,7 @@ spec:
           annotations:
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 10 minutes, although users sent {{ $value | printf "%.0f" }} messages.'
             description: >-
-              In the last 10 minutes, users started new chats, but the bot did not respond to any message. The threshold is 20 user messages.
+              In the last 10 minutes, users wrote, but the bot did not respond to any message. The threshold is 20 user messages.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
               {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time())) - 600`
@@ -270,7 +274,11 @@ spec:
         - alert: BotSilent
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[45m]))) >= 15
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[45m]))) >= 3
+            and (
+              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[45m]))) >= 3
+              or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[45m])))
+              - sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[45m]))) >= 15
+            )
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[45m]))) == 0
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) > 0
             unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[45m])))
@@ -283,7 +291,7 @@ spec:
           annotations:
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 45 minutes, although users sent {{ $value | printf "%.0f" }} messages.'
             description: >-
-              In the last 45 minutes, users started new chats, but the bot did not respond to any message. The threshold is 15 user messages.
+              In the last 45 minutes, users wrote, but the bot did not respond to any message. The threshold is 15 user messages.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
               {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time())) - 2700`
@@ -295,7 +303,11 @@ spec:
         - alert: BotSilent
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1d]))) >= 5
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) >= 1
+            and (
+              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) >= 1
+              or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[1d])))
+              - sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[1d]))) >= 5
+            )
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) == 0
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[7d]))) > 0
             unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[1d])))
@@ -308,7 +320,7 @@ spec:
           annotations:
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 1 day, although users sent {{ $value | printf "%.0f" }} messages.'
             description: >-
-              In the last day, users started new chats, but the bot did not respond to any message. The threshold is 5 user messages.
+              In the last day, users wrote, but the bot did not respond to any message. The threshold is 5 user messages.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
               {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time()))
@@ -383,7 +395,13 @@ spec:
         - alert: BotFallbackRateHigh
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[1h])))
-            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[1h]))) >= 100) > 0.2
+            / (
+              (
+                sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[1h])))
+                - sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_proactive_messages_total[1h])))
+                or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[1h])))
+              ) >= 100
+            ) > 0.2
             unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="fallback"}[1h]) == 0
             or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="fallback"}) > 0.17
             and on (cluster, namespace, job, bot, channel) (
@@ -1735,6 +1753,8 @@ spec:
           expr: min_over_time(bot_users_new_total[10m]) unless bot_users_new_total offset 10m
         - record: instance:bot_messages_total:new
           expr: min_over_time(bot_messages_total[10m]) unless bot_messages_total offset 10m
+        - record: instance:bot_proactive_messages_total:new
+          expr: min_over_time(bot_proactive_messages_total[10m]) unless bot_proactive_messages_total offset 10m
         - record: instance:bot_message_inputs_total:new
           expr: min_over_time(bot_message_inputs_total[10m]) unless bot_message_inputs_total offset 10m
         - record: instance:bot_user_messages_bucket:new
@@ -1767,11 +1787,11 @@ spec:
           expr: min_over_time(bot_response_seconds_bucket[10m]) unless bot_response_seconds_bucket offset 10m
         - record: instance:bot_response_seconds_sum:new
           expr: min_over_time(bot_response_seconds_sum[10m]) unless bot_response_seconds_sum offset 10m
-        - record: instance:bot_response_seconds_count:new
-          expr: min_over_time(bot_response_seconds_count[10m]) unless bot_response_seconds_count offset 10m
     - name: bot-totals.rules.slow.2
       interval: 2m
       rules:
+        - record: instance:bot_response_seconds_count:new
+          expr: min_over_time(bot_response_seconds_count[10m]) unless bot_response_seconds_count offset 10m
         - record: instance:bot_questions_total:new
           expr: min_over_time(bot_questions_total[10m]) unless bot_questions_total offset 10m
         - record: instance:bot_fallbacks_total:new
@@ -1816,11 +1836,11 @@ spec:
           expr: min_over_time(bot_handover_unanswered_total[10m]) unless bot_handover_unanswered_total offset 10m
         - record: instance:bot_user_returns_total:new
           expr: min_over_time(bot_user_returns_total[10m]) unless bot_user_returns_total offset 10m
-        - record: instance:bot_reviewable_responses_total:new
-          expr: min_over_time(bot_reviewable_responses_total[10m]) unless bot_reviewable_responses_total offset 10m
     - name: bot-totals.rules.slow.3
       interval: 2m
       rules:
+        - record: instance:bot_reviewable_responses_total:new
+          expr: min_over_time(bot_reviewable_responses_total[10m]) unless bot_reviewable_responses_total offset 10m
         - record: instance:bot_feedback_total:new
           expr: min_over_time(bot_feedback_total[10m]) unless bot_feedback_total offset 10m
         - record: instance:bot_feedback_changes_total:new
@@ -1859,11 +1879,11 @@ spec:
           expr: min_over_time(bot_llm_cache_read_tokens_total[10m]) unless bot_llm_cache_read_tokens_total offset 10m
         - record: instance:bot_llm_cache_write_tokens_total:new
           expr: min_over_time(bot_llm_cache_write_tokens_total[10m]) unless bot_llm_cache_write_tokens_total offset 10m
-        - record: instance:bot_llm_reasoning_tokens_total:new
-          expr: min_over_time(bot_llm_reasoning_tokens_total[10m]) unless bot_llm_reasoning_tokens_total offset 10m
     - name: bot-totals.rules.slow.4
       interval: 2m
       rules:
+        - record: instance:bot_llm_reasoning_tokens_total:new
+          expr: min_over_time(bot_llm_reasoning_tokens_total[10m]) unless bot_llm_reasoning_tokens_total offset 10m
         - record: instance:bot_llm_duration_seconds_bucket:new
           expr: min_over_time(bot_llm_duration_seconds_bucket[10m]) unless bot_llm_duration_seconds_bucket offset 10m
         - record: instance:bot_llm_duration_seconds_sum:new
@@ -1908,11 +1928,11 @@ spec:
           expr: min_over_time(bot_events_total[10m]) unless bot_events_total offset 10m
         - record: instance:bot_events_rejected_total:new
           expr: min_over_time(bot_events_rejected_total[10m]) unless bot_events_rejected_total offset 10m
-        - record: instance:bot_events_duplicate_total:new
-          expr: min_over_time(bot_events_duplicate_total[10m]) unless bot_events_duplicate_total offset 10m
     - name: bot-totals.rules.slow.5
       interval: 2m
       rules:
+        - record: instance:bot_events_duplicate_total:new
+          expr: min_over_time(bot_events_duplicate_total[10m]) unless bot_events_duplicate_total offset 10m
         - record: instance:bot_events_ignored_total:new
           expr: min_over_time(bot_events_ignored_total[10m]) unless bot_events_ignored_total offset 10m
         - record: instance:bot_events_clamped_total:new
