@@ -1,7 +1,7 @@
 // Package spool stores and sorts more records than fit in memory. Records beyond a fixed amount go
-// to a compressed temporary file. The file is unlinked as soon as it is created, so no other process
-// can open it, and it disappears even if the program is killed. If the file cannot be written, the
-// compressed records stay in memory.
+// to a compressed and encrypted temporary file. The file is unlinked as soon as it is created, so no
+// other process can open it, and it disappears even if the program is killed. If the file cannot be
+// written, the compressed records stay in memory.
 package spool
 
 import (

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -43,6 +44,20 @@ func requireSameRecords[T comparable](t *testing.T, want, got []T) {
 	if len(want) != len(got) {
 		t.Fatalf("want %d records, got %d", len(want), len(got))
 	}
+}
+
+func TestTemporaryFileDoesNotRevealItsRecords(t *testing.T) {
+	const text = "my card number is 4711"
+	s := Sorter{limit: 1}
+	defer s.Close()
+	require.NoError(t, s.Add(Key{}, []byte(text)))
+	require.NoError(t, s.Add(Key{}, []byte(text)))
+	first, err := io.ReadAll(s.file.runs[0])
+	require.NoError(t, err)
+	second, err := io.ReadAll(s.file.runs[1])
+	require.NoError(t, err)
+	require.NotContains(t, string(first), text)
+	require.NotEqual(t, first, second, "each run needs its own key stream")
 }
 
 func TestSorterIsStableInMemoryAndOnDisk(t *testing.T) {

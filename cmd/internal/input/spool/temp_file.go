@@ -4,6 +4,9 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/rand"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -22,13 +25,19 @@ const blockBytes = 64 << 10
 type tempFile struct {
 	file *os.File
 	size int64               // offset of the end of the last run in the file
-	runs []*io.SectionReader // compressed runs
+	runs []*io.SectionReader // compressed and encrypted runs
 	err  error               // the first failure to write the file
+	key  cipher.Block        // encrypts the runs, because a dump's records contain message text
 }
 
 // appendRun stores the records that write produces as a run. If the file cannot be written, appendRun calls
 // write again, and keeps this run and all later runs in memory.
 func (t *tempFile) appendRun(write func(io.Writer) error) error {
+	if t.key == nil {
+		var secret [32]byte
+		rand.Read(secret[:])
+		t.key, _ = aes.NewCipher(secret[:]) // The length is valid.
+	}
 	if t.err == nil {
 		err := t.writeRun(write)
 		if err == nil {
@@ -40,7 +49,7 @@ func (t *tempFile) appendRun(write func(io.Writer) error) error {
 		}
 	}
 	var run bytes.Buffer
-	err := compress(&run, write)
+	err := t.encodeRun(&run, write)
 	t.runs = append(t.runs, io.NewSectionReader(bytes.NewReader(bytes.Clone(run.Bytes())), 0, int64(run.Len())))
 	return err
 }
@@ -56,7 +65,7 @@ func (t *tempFile) writeRun(write func(io.Writer) error) error {
 			return err
 		}
 	}
-	if err := compress(t.file, write); err != nil {
+	if err := t.encodeRun(t.file, write); err != nil {
 		return err
 	}
 	end, err := t.file.Seek(0, io.SeekCurrent)
@@ -67,13 +76,22 @@ func (t *tempFile) writeRun(write func(io.Writer) error) error {
 	return err
 }
 
-func compress(to io.Writer, write func(io.Writer) error) error {
-	w := s2.NewWriter(to, s2.WriterBlockSize(blockBytes), s2.WriterConcurrency(1))
+// keyStream returns the cipher of run i. Each run has its own range of counter values.
+func (t *tempFile) keyStream(i int) cipher.Stream {
+	var counter [aes.BlockSize]byte
+	binary.BigEndian.PutUint64(counter[:], uint64(i))
+	return cipher.NewCTR(t.key, counter[:])
+}
+
+func (t *tempFile) encodeRun(to io.Writer, write func(io.Writer) error) error {
+	encrypted := cipher.StreamWriter{S: t.keyStream(len(t.runs)), W: to}
+	w := s2.NewWriter(encrypted, s2.WriterBlockSize(blockBytes), s2.WriterConcurrency(1))
 	return cmp.Or(write(w), w.Close())
 }
 
 func (t *tempFile) openRun(i int) io.Reader {
-	return s2.NewReader(io.NewSectionReader(t.runs[i], 0, t.runs[i].Size()), s2.ReaderMaxBlockSize(blockBytes))
+	decrypted := cipher.StreamReader{S: t.keyStream(i), R: io.NewSectionReader(t.runs[i], 0, t.runs[i].Size())}
+	return s2.NewReader(decrypted, s2.ReaderMaxBlockSize(blockBytes))
 }
 
 func (t *tempFile) close() error {
