@@ -178,3 +178,41 @@ func TestOnlyTheApplicationsOKOverridesAFailedReply(t *testing.T) {
 		})
 	}
 }
+
+func TestCaughtErrorOfTheLastLLMCallFailsTheTurn(t *testing.T) {
+	failure := attrMap{"error": "Boom"}
+	run := attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": "clerk", "gen_ai.conversation.id": "c"}
+	tool := attrMap{"gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": "search"}
+	title := attrMap{"name": "generate_title"}
+	agent := testSpan{"agno/2", 1, 950, run}
+	ownAgent := testSpan{"agno/2<1", 1, 950, run}
+	firstCall := llmSpan("sdk/3<2", 10, 400, attrMap{"gen_ai.request.model": "gpt-4o"})
+	failedCall := llmSpan("sdk/9<2", 500, 900, failure)
+	for name, c := range map[string]struct {
+		spans    []testSpan
+		answered bool
+	}{
+		"the only call fails":                 {[]testSpan{agent, failedCall}, false},
+		"inside the application's span":       {[]testSpan{ownSpan(1000), ownAgent, failedCall}, false},
+		"the agent prepares the call":         {[]testSpan{agent, {"agno/3<2", 2, 9, attrMap{}}, failedCall}, false},
+		"the agent then saves its session":    {[]testSpan{agent, failedCall, {"agno/3<2", 910, 940, attrMap{}}}, false},
+		"the agent also reports the call":     {[]testSpan{agent, llmSpan("agno/9<2", 500, 900, failure), {"agno/3<2", 910, 940, attrMap{}}}, false},
+		"the application then saves the chat": {[]testSpan{ownSpan(1000), ownAgent, failedCall, {"app/3<1", 960, 990, attrMap{}}}, false},
+		"the call after a tool fails":         {[]testSpan{agent, firstCall, {"agno/4<2", 410, 490, tool}, failedCall}, false},
+		"only the title succeeds":             {[]testSpan{agent, failedCall, llmSpan("sdk/3<2", 910, 940, title)}, false},
+
+		"the application apologizes": {[]testSpan{ownSpan(1000, attrMap{"went well": true}), ownAgent, failedCall}, true},
+		"a retry succeeds":           {[]testSpan{agent, failedCall, llmSpan("sdk/3<2", 910, 940)}, true},
+		"the only call is a title":   {[]testSpan{agent, llmSpan("sdk/9<2", 500, 900, failure, title)}, true},
+		"a smaller model fails after the reply": {
+			[]testSpan{agent, firstCall, llmSpan("sdk/9<2", 500, 900, failure, attrMap{"gen_ai.request.model": "gpt-4o-mini"})}, true},
+		"embeddings fail after the reply": {
+			[]testSpan{agent, firstCall, {"sdk/9<2", 500, 900, spantest.Merged(failure, attrMap{"gen_ai.operation.name": "embeddings"})}}, true},
+		"a tool catches the error of its own call": {
+			[]testSpan{agent, firstCall, {"agno/4<2", 410, 940, tool}, llmSpan("sdk/9<4", 500, 900, failure)}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			require.Equal(t, c.answered, strings.HasSuffix(outcomesInChat(t, c.spans...), ", answered"))
+		})
+	}
+}

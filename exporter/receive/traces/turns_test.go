@@ -39,7 +39,7 @@ func TestTurnsProduceGoldenEvents(t *testing.T) {
 	}{
 		{"a tool failed, and the model answered all the same, as its SDK reports", [][]testSpan{{{"agents/1", 0, 100, agent("c", attrMap{})}, {"agents/2<1", 10, 20, tool}, {"openai/3<1", 30, 90, call}}}},
 		{"a tool failed, and nothing came after it", [][]testSpan{{{"agents/1", 0, 100, agent("c", attrMap{})}, {"openai/3<1", 10, 20, call}, {"agents/2<1", 30, 90, tool}}}},
-		{"the answer was there when a title failed", [][]testSpan{{{"agents/1", 0, 100, agent("c", attrMap{})}, {"agents/2<1", 10, 50, attrMap{}}, {"openai/3<1", 60, 90, attrMap{"gen_ai.operation.name": "chat", "gen_ai.request.model": "gpt-5", "error": "timeout"}}}}},
+		{"the answer was there when a title failed", [][]testSpan{{{"agents/1", 0, 100, agent("c", attrMap{})}, {"agents/2<1", 10, 50, attrMap{}}, {"openai/3<1", 60, 90, attrMap{"name": "generate_title", "gen_ai.operation.name": "chat", "gen_ai.request.model": "gpt-5", "error": "timeout"}}}}},
 		{"an agent failed in a request that went well", [][]testSpan{{
 			{"http/1", 0, 100, attrMap{"server": true, "http.request.method": "POST", "gen_ai.conversation.id": "c"}},
 			{"http/2<1", 1, 99, attrMap{}}, {"agents/3<2", 10, 90, attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": "clerk", "error": "timeout"}}, {"http/4<1", 98, 99, attrMap{}},

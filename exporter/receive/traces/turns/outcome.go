@@ -41,8 +41,8 @@ func (n *node) ending() ending {
 		return endsCanceled
 	case n.EndedByControlFlow():
 		return endsWell
-	case isOK:
-		return n.endingDespiteOK()
+	case isOK: // frameworks set that status whatever has happened inside
+		return endingOf(n.lastLLMWork())
 	case n.IsRequest(): // the server span itself rarely reflects an agent's errors
 		return endingOf(n.contents.reply)
 	}
@@ -57,13 +57,14 @@ func endingOf(n *node) ending {
 	return n.ending()
 }
 
-// endingDespiteOK returns the ending of a framework's span that has the status OK. Frameworks set that
-// status whatever has happened inside, so the last LLM call or agent run decides.
-func (n *node) endingDespiteOK() ending {
+// lastLLMWork returns the child with the last LLM call or agent run that the reply depends on, or nil.
+func (n *node) lastLLMWork() *node {
 	if n.IsChatCall() && span.HasOutput(n) {
-		return endsWell
+		return nil
 	}
-	return endingOf(n.lastChild(func(child *node) bool { return child.contents.hasLLMWork && child.Kind() != event.ToolCalled }))
+	return n.lastChild(func(child *node) bool {
+		return child.contents.hasLLMWork && child.Kind() != event.ToolCalled && child.Job() != span.ForTitle
+	})
 }
 
 // endingOfLastStep returns the ending of a span that has no status.
@@ -76,13 +77,19 @@ func (n *node) endingOfLastStep() ending {
 			return reply.ending()
 		}
 	}
-	end := endingOf(last)
-	if end == endsWell {
-		return endsWell
+	// A framework may catch the error of an LLM call that another instrumentation reports, and may then run further steps.
+	work := n.lastLLMWork()
+	if work == last || n.Kind() == event.ToolCalled {
+		work = nil
 	}
+	if last == nil || work != nil && work.End() > last.End() {
+		return endingOf(work)
+	}
+	end := last.ending()
 	// Applications routinely cancel helper tasks, such as a typing indicator, when the reply is complete.
-	if end == endsCanceled && !last.contents.hasLLMWork {
-		return endsWell
+	isCanceledHelper := end == endsCanceled && !last.contents.hasLLMWork
+	if end == endsWell || isCanceledHelper {
+		return endingOf(work)
 	}
 	// A later LLM call, tool call or agent run from another instrumentation may have succeeded.
 	recovered := slices.ContainsFunc(n.children, func(child *node) bool {

@@ -3,6 +3,7 @@ package turns
 import (
 	"slices"
 
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
@@ -57,7 +58,8 @@ func (n *node) isSideWorkOf(main *node) bool {
 	case call.job == span.ForReply, call.contents.streamed, !main.mayBeReply():
 		return false
 	}
-	seemsDelivered := main.contents.streamed || n.parent.HasStatusOK()
+	inAgentRun := n.parent.Kind() == event.AgentFinished // OpenTelemetry's instrumentations leave a successful run without a status
+	seemsDelivered := main.contents.streamed || n.parent.HasStatusOK() || inAgentRun
 	return seemsDelivered && call.isLesserCallThan(main)
 }
 
