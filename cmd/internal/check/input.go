@@ -32,12 +32,12 @@ func (c *checker) checkFile(ctx context.Context, file *inputfile.File, stderr io
 	}
 	switch file.Kind {
 	case inputfile.Traces:
-		return c.checkTraces(file.Content())
+		return c.checkTraces(file.Content(ctx))
 	case inputfile.ChatLog:
 		return c.checkTable(file.Log)
 	default:
 		c.plainTextErr = file.PlainTextError()
-		return c.checkEvents(file.Content())
+		return c.checkEvents(file.Content(ctx))
 	}
 }
 

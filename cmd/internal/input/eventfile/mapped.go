@@ -85,7 +85,8 @@ func unwrapSaved(text []byte) stream.Message {
 		Data    []byte
 	}
 	if bytes.Contains(text, []byte(`"Reply"`)) && json.Unmarshal(text, &dumped) == nil && dumped.Subject != "" && dumped.Reply != nil {
-		return stream.Message{Subject: dumped.Subject, Time: timeFromReply(*dumped.Reply), Header: dumped.Header, Data: dumped.Data}
+		_, stored := parseReply(*dumped.Reply)
+		return stream.Message{Subject: dumped.Subject, Time: stored, Header: dumped.Header, Data: dumped.Data}
 	}
 	var stored struct {
 		Subject string    `json:"subject"`

@@ -97,25 +97,25 @@ func (m *Message) unwrap(text []byte, inMessage bool) {
 	}
 	m.Payload = decodePayload(w.Data)
 	if m.Stored == 0 {
-		m.Stored = timeFromReply(w.Reply)
+		_, m.Stored = parseReply(w.Reply)
 	}
 	m.HasStoredTime = m.Stored != 0
 }
 
-// timeFromReply returns the stored time from a JetStream reply subject, or 0 if reply does not have this form:
+// parseReply returns the stream and the stored time from a JetStream reply subject, or zero values if reply does not have this form:
 //
 //	$JS.ACK.[<domain>.<account>.]<stream>.<consumer>.<delivered>.<stream seq>.<consumer seq>.<time>.<pending>
-func timeFromReply(reply string) int64 {
+func parseReply(reply string) (stream string, stored int64) {
 	parts := strings.Split(reply, ".")
 	at := 7
 	if len(parts) > 9 {
 		at = 9
 	}
 	if parts[0] != "$JS" || len(parts) < at+2 {
-		return 0
+		return "", 0
 	}
-	t, _ := strconv.ParseInt(parts[at], 10, 64)
-	return t
+	stored, _ = strconv.ParseInt(parts[at], 10, 64)
+	return parts[at-5], stored
 }
 
 // decodePayload returns the payload in an envelope's data field. A string is decoded from base64 if

@@ -11,6 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog/rows"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/eventfile"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
@@ -51,6 +52,7 @@ func (f *File) classify(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	f.isDump = eventfile.IsDump(prefix)
 	if f.cfg.Mapping != nil && jsonLine.Match(prefix) {
 		prefix = bytes.Clone(prefix) // isMapped reads on
 		if mapped, err := f.isMapped(ctx, prefix); mapped || err != nil {

@@ -20,6 +20,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog/times"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/eventfile"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 )
@@ -44,6 +45,7 @@ type File struct {
 	unread      *bufio.Reader // the events or traces; nil once Apply has read them
 	text        textKind
 	binary      bool // the file has traces that are not text
+	isDump      bool // the file may hold the dumps of several streams
 	done, total atomic.Uint64
 
 	warnedOfTempFile bool
@@ -144,7 +146,16 @@ func (f *File) readChatLog(ctx context.Context, in io.Reader) error {
 }
 
 // Content returns the events or traces of an open file, for a caller that reads them instead of calling Apply.
-func (f *File) Content() io.Reader { return f.unread }
+func (f *File) Content(ctx context.Context) io.Reader {
+	content := f.unread
+	if !f.isDump {
+		return content
+	}
+	merged, w := io.Pipe()
+	context.AfterFunc(ctx, func() { w.CloseWithError(context.Cause(ctx)) })
+	go func() { w.CloseWithError(eventfile.MergeDumps(w, content)) }()
+	return merged
+}
 
 func (f *File) openContent(ctx context.Context) error {
 	f.done.Store(0)
@@ -215,7 +226,7 @@ func (f *File) Apply(ctx context.Context, set count.Applier, order count.Order) 
 			return count.Result{}, err
 		}
 	}
-	text := f.unread
+	text := f.Content(ctx)
 	f.unread = nil
 	result, err := count.File(ctx, f.cfg, set, text, order)
 	if f.Kind == Traces && result.Valid() == 0 {

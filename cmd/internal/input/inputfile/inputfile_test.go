@@ -71,7 +71,7 @@ func TestOpenClassifiesByContent(t *testing.T) {
 				require.Equal(t, c.want, f.Kind)
 				require.Equal(t, name == "plain text", f.PlainTextError() != nil)
 				if c.want != ChatLog {
-					content, err := io.ReadAll(f.Content())
+					content, err := io.ReadAll(f.Content(t.Context()))
 					require.NoError(t, err)
 					require.Equal(t, c.content, string(content))
 				}

@@ -51,7 +51,7 @@ func TestMappingAppliesToAPossibleChatLogOnlyIfItYieldsAnEvent(t *testing.T) {
 				require.Equal(t, c.want, f.Kind)
 				require.Equal(t, c.warns, strings.Contains(stderr.String(), "without the mapping"), stderr.String())
 				if c.want != ChatLog {
-					content, err := io.ReadAll(f.Content())
+					content, err := io.ReadAll(f.Content(t.Context()))
 					require.NoError(t, err)
 					require.Equal(t, c.content, string(content))
 				}
