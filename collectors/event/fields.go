@@ -191,7 +191,7 @@ var fields = [...]Field{
 		Doc: "Language of the chat, such as `de-CH`"},
 
 	{In: "data", Name: "resolved", Type: TypeBool, on: kindSetOf(ChatEnded), flag: func(e *Event) *bool { return &e.Resolved },
-		Doc: "Whether the user's issue was resolved"},
+		Doc: "Whether the issue's resolution was confirmed. A ticket's status or an automatic closing is not a confirmation"},
 	{In: "data", Name: "transferred", Type: TypeBool, on: kindSetOf(ChatEnded), flag: func(e *Event) *bool { return &e.Transferred },
 		Doc: "Whether the chat was transferred to another bot"},
 	{In: "data", Name: "message", Type: TypeName, on: messageEventKinds, required: kindSetOf(FeedbackGiven),

@@ -39,6 +39,7 @@ var (
 		"chatwoot/abandoned":                     "2 1 0  0 0  1 - 1  -",
 		"chatwoot/accepted":                      "3 1 2  0 0  1 39.75 0  -",
 		"chatwoot/solved":                        "2 2 0  1 0  0 - -  1",
+		"chatwoot/unanswered-and-auto-resolved":  "1 0 0  0 1  0 - -  -",
 		"twilio/abandoned":                       "2 1 0  0 0  1 - 1  -",
 		"twilio/accepted":                        "3 1 2  0 0  1 35 0  -",
 		"twilio/solved":                          "2 2 0  1 0  0 - -  -",

@@ -67,7 +67,7 @@ class ChatEnded(Common):
     """ID of the user on this channel. The exporter stores only a keyed hash of the ID. If absent, the event is attributed to the user of
     the open chat."""
     resolved: NotRequired[bool]
-    """Whether the user's issue was resolved."""
+    """Whether the issue's resolution was confirmed. A ticket's status or an automatic closing is not a confirmation."""
     transferred: NotRequired[bool]
     """Whether the chat was transferred to another bot."""
 

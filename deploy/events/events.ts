@@ -47,7 +47,7 @@ export interface ChatEnded extends Common {
   chat: string;
   /** ID of the user on this channel. The exporter stores only a keyed hash of the ID. If absent, the event is attributed to the user of the open chat. */
   user?: string | undefined;
-  /** Whether the user's issue was resolved. */
+  /** Whether the issue's resolution was confirmed. A ticket's status or an automatic closing is not a confirmation. */
   resolved?: boolean | undefined;
   /** Whether the chat was transferred to another bot. */
   transferred?: boolean | undefined;
