@@ -73,6 +73,13 @@ pipeline:
               # True between a user message and the next action. A slot that is set during this time comes from the
               # user's reply, not from an action.
               "answers": if ["user", "action"].contains(this.event) { this.event == "user" } else { @known.answers.or(false) },
+              # The time at which the unanswered survey was first shown. Rasa repeats its question after any other reply.
+              "survey": match {
+                this.event == "bot" && this.metadata.utter_action.or("") == "utter_ask_csat_score" => @known.survey | this.timestamp,
+                ["session_started", "restart"].contains(this.event) || (this.event == "flow_started" && $flow == "pattern_customer_satisfaction") => null,
+                this.event == "slot" && $name == "csat_score" && this.value != null => null,
+                _ => @known.survey,
+              },
               # The handover state. Rasa may ask the user to confirm a handover, so the state is the flow's name until
               # the handover happens. After that, it is the handover's timestamp until the user writes again. This
               # counts each request once, even if it involves several actions or an event is delivered twice.
@@ -96,6 +103,8 @@ pipeline:
               let flow = this.flow_id.or("")
               let reply = this.metadata.utter_action.or("")
               let agent = {"id": $flow, "kind": "workflow"}
+              # A chat keeps its last topic, so small talk or a request for a human agent would hide the real subject.
+              let topic = if !$flow.re_match("^(greet(ing)?|hello|welcome|thanks|thank_you|goodbye|chitchat|small_talk|(.*_)?hand(off|over))$") { $flow } else { null }
               let score = if this.value == "satisfied" { 5 } else if this.value == "unsatisfied" { 1 } else { this.value.number().catch(null) }
               let events = match {
                 this.event == "user" && $text == "/session_start" => [{"kind": "chat.started"}],
@@ -108,14 +117,14 @@ pipeline:
                   {"kind": "message.user", "data": {"input": "button"}},
                 ],
                 this.event == "user" => [{"kind": "message.user", "data": {"input": "text"}}],
-                this.event == "bot" && $reply == "utter_ask_csat_score" => [{"kind": "message.bot"}, {"kind": "csat.offered"}],
+                this.event == "bot" && $reply == "utter_ask_csat_score" && @chat.survey == this.timestamp => [{"kind": "message.bot"}, {"kind": "csat.offered"}],
                 this.event == "bot" && $reply.re_match("^(action_default_ask_affirmation|utter_(default|fallback|decline_.*_out_of_scope|model_call_error|.*rephrase|cannot_handle|no_relevant_answer_found|no_knowledge_base|internal_error_rasa))$") => [
                   {"kind": "message.bot", "data": {"fallback": true}},
                 ],
                 this.event == "bot" => [{"kind": "message.bot"}],
                 this.event == "slot" && this.name == "csat_score" && !@chat.repeats && $score != null => [{"kind": "csat.submitted", "data": {"score": $score}}],
                 $flow.has_prefix("pattern_") => [],
-                this.event == "flow_started" => [{"kind": "agent.triggered", "data": {"agent": $agent, "topic": $flow}}],
+                this.event == "flow_started" => [{"kind": "agent.triggered", "data": {"agent": $agent, "topic": $topic}}],
                 this.event == "flow_completed" => [{"kind": "agent.finished", "data": {"agent": $agent, "result": "success"}}],
                 this.event == "flow_cancelled" => [{"kind": "agent.finished", "data": {"agent": $agent, "result": "dropped"}}],
                 this.event == "tool_executed" => [{"kind": "tool.called", "data": {"tool": this.name, "error": if this.is_error == true { "_OTHER" }}}],
