@@ -31,8 +31,7 @@ func TestGuideCountsItsThreeServicesAsOneChat(t *testing.T) {
 	for _, m := range inGuide(t, `(?m)^(support\.\w+) +(.*)`) {
 		require.NoError(t, json.NewEncoder(&dump).Encode(map[string]any{"Subject": m[1], "Reply": "", "Data": []byte(m[2])}))
 	}
-	program := testutil.TempFile(t, "support.jq", inGuide(t, `(?s)<<'END'\n(.*?)END`)[0][1])
-	output := commandtest.RunLine(t, commands["replay"], "replay --mapping.file="+program+" "+testutil.TempFile(t, "dump", dump.String()))
+	output := replayMapped(t, inGuide(t, `(?s)<<'END'\n(.*?)END`)[0][1], dump.String())
 	for _, sample := range []string{
 		`bot_chats_outcome_total{bot="shop",channel="web",outcome="escalated"} 1`,
 		`bot_handover_wait_seconds_sum{bot="shop",channel="web"} 60`,
@@ -44,9 +43,45 @@ func TestGuideCountsItsThreeServicesAsOneChat(t *testing.T) {
 	}
 }
 
+func TestREADMEMappingKeepsTheTopicAndEndsTheChat(t *testing.T) {
+	const messages = `{"event": "opened", "session": 1, "ts": 1798704000, "bot": "shop", "channel": "web", "customer": 2}
+{"event": "question", "session": 1, "ts": 1798704010, "intent": "refund"}
+{"event": "answer", "session": 1, "ts": 1798704011}
+{"event": "question", "session": 1, "ts": 1798704020, "intent": "human"}
+{"event": "escalated", "session": 1, "ts": 1798704021}
+{"event": "joined", "session": 1, "ts": 1798704060}
+{"event": "question", "session": 1, "ts": 1798704090, "intent": "thanks"}
+{"event": "solved", "session": 1, "ts": 1798704100}`
+	program := regexp.MustCompile("(?s)```jq\n(.*?)```").FindStringSubmatch(testutil.ReadText(t, "../../../README.md"))[1]
+	output := replayMapped(t, program, messages)
+	assert.Contains(t, output, `bot_topic_handovers_total{bot="shop",channel="web",topic="refund"} 1`+"\n")
+	assert.Contains(t, output, `bot_topic_chats_total{bot="shop",channel="web",outcome="escalated",topic="refund"} 1`+"\n")
+}
+
+func TestAgentWhoWritesBeforeTheStatusChangesMissesNoHandover(t *testing.T) {
+	const messages = `{"type": "message.user", "time": 1798704000}
+{"type": "message.operator", "time": 1798704060}
+{"type": "status", "time": 1798704120}
+{"type": "chat.ended", "time": 1798704180}`
+	request := inGuide(t, "(?m)^\\| An agent who[^|]*\\| `([^`]*)`")[0][1]
+	program := fmt.Sprintf(`{bot: "shop", channel: "web", chat: 1, user: 1, time}
+		+ if .type == "status" then %s elif .type == "message.operator" then %[1]s, . else . end`, request)
+	output := replayMapped(t, program, messages)
+	assert.Contains(t, output, `bot_handover_wait_seconds_count{bot="shop",channel="web"} 1`+"\n")
+	assert.Contains(t, output, `bot_handover_unanswered_total{bot="shop",channel="web"} 0`+"\n")
+}
+
+func replayMapped(t *testing.T, program, messages string) string {
+	t.Helper()
+	line := "replay --mapping.file=" + testutil.TempFile(t, "support.jq", program) + " " + testutil.TempFile(t, "messages", messages)
+	return commandtest.RunLine(t, commands["replay"], line)
+}
+
 // recipes has a case for each row of the guide's table, by the start of the row. The recipe replaces %s in the program. The results are
 // jq expressions for the expected events, first for the message and then if all its values are null.
 var recipes = map[string]struct{ program, message, want, wantForNull string }{
+	"Intents":           {`{type: "message.user", user: 1, %s}`, `{"intent":"thanks"}`, `{type: "message.user", user: 1}`, ``},
+	"An agent who":      {program: `%s`, want: `{type: "handover.requested", id: "handover"}`},
 	"A bot that closes": {`%s`, `{"reason":"handover"}`, `empty`, `{type: "chat.ended"}`},
 	"Handover requests": {program: `%s`, want: `{type: "handover.requested", via: "ticket"}`},
 	"Human agents":      {program: `%s`, want: `{type: "handover.requested", id: "implied"}, {type: "message.operator"}`},

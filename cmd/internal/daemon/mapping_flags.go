@@ -34,8 +34,8 @@ func (d *daemon) resolveMapping(eng *engine.Engine) {
 // adaptToMapping changes a daemon that has --mapping.file. An error means that a flag cannot be combined with a mapping.
 func (f *serveFlags) adaptToMapping(d *daemon) error {
 	if *f.enableReceiver {
-		return errors.New("--receive cannot be combined with --mapping.file, because the receiver publishes events that need no " +
-			"mapping; run a second exporter for them")
+		return errors.New("--receive cannot be combined with --mapping.file; run bot-exporter receive as a separate process, and map its " +
+			"events as " + stream.MappingGuide + " describes")
 	}
 	switch subjects := d.source.Subjects; {
 	case d.source.Create == nil:

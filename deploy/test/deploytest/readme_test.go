@@ -233,12 +233,12 @@ func TestREADMECountsOwnJSON(t *testing.T) {
 	script := readerClone(t) + readerServers(t) + `export PATH="$PWD/bin:$PATH"
 nats stream add SUPPORT --subjects='support.>' --defaults
 nats pub support.bot '{"event": "opened", "session": 1, "bot": "shop", "channel": "web", "customer": 2}'
-for event in answer escalated joined survey question; do nats pub support.bot '{"session": 1, "event": "'$event'"}'; done
+for event in answer escalated joined solved survey question; do nats pub support.bot '{"session": 1, "event": "'$event'"}'; done
 cat > support.jq <<'END'
 ` + inREADME(t, "(?s)```jq\n(.*?)```")[0] + "END\n"
 	script += "bot-exporter --nats.stream=SUPPORT --mapping.file=support.jq &\n"
 	out := pasted(t, script+awaitUserMessage+printStatusPage)
-	assert.Contains(t, withoutTags(out), "Events counted 5 ")
+	assert.Contains(t, withoutTags(out), "Events counted 6 ")
 	assert.NotContains(t, out, `id="problems"`)
 }
 
