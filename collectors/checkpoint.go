@@ -41,7 +41,7 @@ var optionalMetrics = slices.Collect(maps.Values(optionalSections))
 // Unlike optionalSections, it lets a module add a metric without being mentioned in this file.
 const optionalSuffix = "_optional"
 
-// ignoredSection has the number of messages that a mapping has ignored. Releases up to 0.9.0 did not count them, so the number differs
+// ignoredSection has the numbers of messages that are ignored only with a mapping. Older releases did not count them, so the numbers differ
 // between replicas that were upgraded at different times.
 const ignoredSection = "ignored" + optionalSuffix
 
@@ -84,9 +84,9 @@ func (s *Set) smallSections() []codec.Section {
 			list = append(list, sectionOfParts(m.Name+optionalSuffix, optionalSavers(m)))
 		}
 	}
-	if s.stream.ignored.Value(0, ignoredMapping) > 0 {
+	if s.stream.ignored.Value(0, ignoredMapping)+s.stream.ignored.Value(0, ignoredUnknownChat) > 0 {
 		w := codec.NewWriter(nil)
-		s.stream.ignored.Part(ignoredMapping).Save(w)
+		s.stream.ignored.Part(ignoredMapping, ignoredUnknownChat).Save(w)
 		list = append(list, encodedSection(ignoredSection, w))
 	}
 	return append(list, sectionOfParts(slotsSection, slotSavers(s.modules)))

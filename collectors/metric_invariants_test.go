@@ -226,7 +226,7 @@ func TestGeneratedStreamsCoverAllSeries(t *testing.T) {
 			continue
 		}
 		change := fromTo.FindStringSubmatch(id) // series such as from="positive",to="positive" are expected to stay 0
-		needsMapping := id == `bot_events_ignored_total{reason="mapping"}`
+		needsMapping := id == `bot_events_ignored_total{reason="mapping"}` || id == `bot_events_ignored_total{reason="unknown_chat"}`
 		require.Equal(t, needsMapping || change != nil && change[1] == change[2], v == 0, id)
 	}
 }

@@ -41,7 +41,7 @@ type Disposition uint8
 const (
 	Counted   Disposition = iota + 1
 	Rejected              // not a valid event
-	Ignored               // a valid event whose env is "test", in any letter case
+	Ignored               // a valid event whose env is "test", in any letter case, or a stray; see [event.Event.Stray]
 	Duplicate             // an event that was already counted
 	Ticked                // a tick or a message that the mapping ignores, which only advances stream time
 )
@@ -126,6 +126,9 @@ func (s *Set) Apply(stored int64, e *event.Event, reject *event.Reject) Disposit
 			s.onReject(stored, e, reject)
 		}
 		return Rejected
+	case e.Stray:
+		s.stream.ignored.Inc(0, ignoredUnknownChat)
+		return Ignored
 	case e.IsTick() && e.Mapped:
 		s.stream.ignored.Inc(0, ignoredMapping)
 		return Ticked
@@ -169,7 +172,8 @@ func (s *Set) applyEvent(e *event.Event, stored int64) {
 
 func (s *Set) count(f *session.Fact) {
 	targets := s.byKind[f.Kind]
-	if len(f.Closed)+len(f.Days) > 0 {
+	isLogin := f.Seen && !f.Kind.Has(event.SeesUser) // Any event can name the person behind an anonymous user.
+	if len(f.Closed)+len(f.Days) > 0 || isLogin {
 		targets = s.byKind[event.None] // all modules
 	}
 	for _, m := range targets {

@@ -18,7 +18,7 @@ var (
 	EventsDuplicate = metric.StreamCounter("bot_events_duplicate_total",
 		"Number of events that were skipped because an event with the same source and id had already been counted.")
 	EventsIgnored = metric.StreamCounter("bot_events_ignored_total",
-		"Number of test events, and of messages for which the mapping yielded nothing, by reason.",
+		"Number of test events, messages for which the mapping yielded nothing, and help desk or survey events of unknown chats, by reason.",
 		metric.EnumLabel[ignoreReason]("reason"))
 	EventsClamped = metric.StreamCounter("bot_events_clamped_total",
 		"Number of events whose timestamp was too far in the past or future. They were counted at the time when NATS stored "+
@@ -66,15 +66,16 @@ var (
 type ignoreReason uint8
 
 const (
-	ignoredTest    ignoreReason = iota + 1 // the event's env is "test"
-	ignoredMapping                         // the mapping yielded nothing
+	ignoredTest        ignoreReason = iota + 1 // the event's env is "test"
+	ignoredMapping                             // the mapping yielded nothing
+	ignoredUnknownChat                         // see event.Event.Stray
 )
 
 // IgnoredByMapping is the reason in EventsIgnored for the messages for which the mapping yielded nothing.
 const IgnoredByMapping = "mapping"
 
 func (i ignoreReason) String() string {
-	return [...]string{"", "test", IgnoredByMapping, ""}[min(i, 3)]
+	return [...]string{"", "test", IgnoredByMapping, "unknown_chat", ""}[min(i, 4)]
 }
 
 // streamCounters holds the stream metrics that the Set updates directly. Most of them count

@@ -47,6 +47,11 @@ func newUsers(d deps) *Module {
 			if f.NewUser {
 				firstSeen.Inc(f.Pair, f.Clock, f.Device, f.Browser)
 			}
+			for i := range f.Closed {
+				if user := f.Closed[i].NewUser; user != nil {
+					firstSeen.Inc(f.Closed[i].Pair, f.Clock, user.Device, user.Browser)
+				}
+			}
 		},
 		Signals: []Signal{
 			userIDs(UsersActive, UsersNew),

@@ -24,6 +24,9 @@ type services struct {
 // stagesOfAChat is the number of stages that publishStage knows.
 const stagesOfAChat = 4
 
+// The chats of a group advance together.
+const groups, chatsPerGroup = 4, 30
+
 func (s *services) publishStage(chat, stage int) {
 	send := func(service, format string, args ...any) {
 		s.publish(&nats.Msg{Subject: "support." + service, Data: fmt.Appendf(nil, format, args...)})
@@ -34,11 +37,19 @@ func (s *services) publishStage(chat, stage int) {
 		s.want[[2]string{metric, fmt.Sprintf("bot=%q,channel=%q", bot, channel)}] += float64(n)
 	}
 	escalates := chat%5 < 2
+	logsIn := chat >= chatsPerGroup && chat%4 == 0 // The older release reads the first group.
 	switch {
+	case stage == 0 && logsIn:
+		send("bot", `{"event":"opened","session":%d,"bot":%q,"channel":%q}`, chat, bot, channel)
+		expect("bot_chats_started_total", 1)
 	case stage == 0:
 		send("bot", `{"event":"opened","session":%d,"bot":%q,"channel":%q,"user":%[1]d}`, chat, bot, channel)
 		expect("bot_chats_started_total", 1)
 	case stage == 1:
+		if logsIn {
+			send("bot", `{"event":"opened","session":%d,"user":%[1]d}`, chat)
+		}
+		s.want[[2]string{"bot_users_new_total", ""}]++
 		send("bot", `{"event":"turn","session":%d}`, chat)
 		expect("bot_messages_total", 2)
 		if escalates {
@@ -52,6 +63,9 @@ func (s *services) publishStage(chat, stage int) {
 		expect("bot_handover_wait_seconds_count", 1)
 		expect("bot_handover_unanswered_total", 0)
 		s.want[[2]string{"bot_events_duplicate_total", ""}] += 2
+	case stage == 2:
+		send("desk", `[{"ref":"phone-%d","case":2,"status":"assigned"}]`, chat)
+		s.want[[2]string{"bot_events_ignored_total", "unknown_chat"}]++
 	case stage == 3:
 		send("survey", `{"ref":%d,"stars":%d}`, chat, 1+chat%5)
 		expect("bot_csat_score_sum", 1+chat%5)
@@ -63,7 +77,6 @@ func (s *services) publishStage(chat, stage int) {
 func TestThreeServicesAreCountedExactlyThroughAnUpgradeAndKills(t *testing.T) {
 	testutil.Slow(t)
 	const firstReleaseWithMappings = "b208a28a"
-	const groups, chatsPerGroup = 4, 30
 	s := &services{startTeamNATS(t).withStream(jetstream.StreamConfig{}), map[[2]string]float64{{"bot_events_rejected_total", ""}: 0}}
 	// Each round advances a chat by one stage, so that a restart separates any two stages.
 	publishRound := func(round int) {

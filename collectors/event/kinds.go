@@ -39,6 +39,7 @@ const (
 	KeepsChatOpen                  // the event keeps the chat open, unless the channel counts only user activity
 	SeesUser                       // the event counts its user as active in the user metrics
 	Standalone                     // the event affects neither chats nor users, and needs no chat ID
+	FollowsUp                      // help desks and survey tools send the event, also for chats that never reached a bot
 
 	opens  = OpensChat | KeepsChatOpen
 	byUser = UserActs | SeesUser | opens
@@ -54,15 +55,15 @@ var kinds = [...]struct {
 	None: {},
 	ChatStarted: {"chat.started", byUser,
 		"A user opened a chat. If the user opens a second chat window, give it a different chat ID"},
-	ChatEnded:         {"chat.ended", 0, "The chat was closed explicitly. Without this event, a chat ends when it times out"},
+	ChatEnded:         {"chat.ended", FollowsUp, "The chat was closed explicitly. Without this event, a chat ends when it times out"},
 	MessageUser:       {"message.user", byUser, "The user sent a message to the bot"},
 	MessageBot:        {"message.bot", opens, "The bot sent a message to the user"},
-	MessageOperator:   {"message.operator", opens, "A human agent sent a message to the user"},
-	HandoverRequested: {"handover.requested", byUser, "The user asked for a human agent"},
-	HandoverAccepted:  {"handover.accepted", KeepsChatOpen, "A human agent took over the chat"},
-	FeedbackGiven:     {"feedback.given", SeesUser, "The user rated a bot response, for example with a thumbs up or thumbs down"},
-	CSATOffered:       {"csat.offered", 0, "The customer satisfaction (CSAT) survey was shown to the user"},
-	CSATSubmitted:     {"csat.submitted", SeesUser, "The user answered the customer satisfaction (CSAT) survey"},
+	MessageOperator:   {"message.operator", opens | FollowsUp, "A human agent sent a message to the user"},
+	HandoverRequested: {"handover.requested", byUser | FollowsUp, "The user asked for a human agent"},
+	HandoverAccepted:  {"handover.accepted", KeepsChatOpen | FollowsUp, "A human agent took over the chat"},
+	FeedbackGiven:     {"feedback.given", SeesUser | FollowsUp, "The user rated a bot response, for example with a thumbs up or thumbs down"},
+	CSATOffered:       {"csat.offered", FollowsUp, "The customer satisfaction (CSAT) survey was shown to the user"},
+	CSATSubmitted:     {"csat.submitted", SeesUser | FollowsUp, "The user answered the customer satisfaction (CSAT) survey"},
 	ElementClicked: {"element.clicked", byUser,
 		"The user clicked a link or a quick reply button. For a quick reply, also send a `message.user` event"},
 	AgentTriggered:   {"agent.triggered", opens, "An AI agent or a workflow was started"},

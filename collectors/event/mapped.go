@@ -34,19 +34,17 @@ func (e *Event) LacksUser() bool {
 	return e.User == "" && e.UserKey == [2]uint64{} && fields[fUser].Required(e.Kind)
 }
 
-// Incomplete returns the rejection of a mapped event that still lacks its bot, its channel or a required user. For all other events, it
+// Incomplete returns the rejection of a mapped event that still lacks its bot or its channel. For strays and all other events, it
 // returns nil.
 func (e *Event) Incomplete() *Reject {
 	var field uint8
 	switch {
-	case !e.Mapped || e.IsTick():
+	case !e.Mapped || e.IsTick() || e.Stray:
 		return nil
 	case e.Bot == "":
 		field = fBot
 	case e.Channel == "":
 		field = fChannel
-	case e.LacksUser():
-		field = fUser
 	default:
 		return nil
 	}

@@ -98,21 +98,29 @@ func (c *CounterVec1[A]) Inc(p Pair, a A) {
 // Value returns the count of one series.
 func (c *CounterVec1[A]) Value(p Pair, a A) uint64 { return c.v[int(p)*c.stride+int(a)-1] }
 
-// Part returns a view of the counter that saves only the counts of one label value, and saves the other counts as zero. Loading adds to
+// Part returns a view of the counter that saves only the counts of some label values, and saves the other counts as zero. Loading adds to
 // the counts, so the parts can be stored in different sections.
-func (c *CounterVec1[A]) Part(a A) *CounterPart { return &CounterPart{&c.counters, int(a) - 1} }
+func (c *CounterVec1[A]) Part(values ...A) *CounterPart {
+	part := &CounterPart{counters: &c.counters}
+	for _, a := range values {
+		part.offsets = append(part.offsets, int(a)-1)
+	}
+	return part
+}
 
 // CounterPart is the result of [CounterVec1.Part].
 type CounterPart struct {
 	*counters
-	offset int
+	offsets []int
 }
 
 // Save writes the label definitions and the values of the part.
 func (p *CounterPart) Save(w *codec.Writer) {
 	part := counters{p.enumFamily, make([]uint64, len(p.v))}
-	for i := p.offset; i < len(p.v); i += p.stride {
-		part.v[i] = p.v[i]
+	for _, offset := range p.offsets {
+		for i := offset; i < len(p.v); i += p.stride {
+			part.v[i] = p.v[i]
+		}
 	}
 	part.Save(w)
 }

@@ -33,7 +33,8 @@ type Fact struct {
 	ProactiveResult ProactiveResult // Replied if this event starts a chat by replying to a proactive message
 
 	Seen          bool   // the event identifies a user and counts as that user's activity
-	NewUser       bool   // the user was seen for the first time
+	Identified    bool   // for the first time, the chat has both started and a user whom an event has named
+	NewUser       bool   // the user was seen for the first time; see Chat.NewUser for anonymous users
 	IsReturnVisit bool   // the event starts a return visit
 	Device        string // the user's device label
 	Browser       string // the user's browser label
@@ -93,7 +94,12 @@ type Chat struct {
 	Unanswered      bool   // a takeover request was never accepted
 	CameBack        bool   // the user's next chat started before this one closed, and is a repeat contact
 	AwaitsReply     bool   // a user message still needs an answer
+
+	NewUser *Client // the anonymous user of a mapped chat, if this was the user's first chat
 }
+
+// Client holds the labels of a user's device and browser.
+type Client struct{ Device, Browser string }
 
 // Day is one histogram entry for a day that has ended. It says how many users of one bot and
 // channel sent exactly the given number of messages on that day.

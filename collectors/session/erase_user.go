@@ -82,10 +82,16 @@ func (t *State) Eraser() *Eraser {
 //
 // Data that is not keyed by user is kept. This includes message ratings and CSAT ratings, which are
 // keyed by chat, and the day's distribution of messages per user. The user's open chats are also
-// kept, and close as usual.
-func (r *Eraser) Erase(bot, channel, user string) (e Erased) {
+// kept, and close as usual. The ID of an anonymous user is the chat's ID.
+func (r *Eraser) Erase(bot, channel, user string) Erased {
+	hash := &r.state.hash
+	erased := r.erase(hash.hash('u', bot, channel, user))
+	erased.Add(r.erase(anonymousUser(hash.hash('c', bot, channel, user).Hi)))
+	return erased
+}
+
+func (r *Eraser) erase(key table.Key) (e Erased) {
 	t := r.state
-	key := t.hash.hash('u', bot, channel, user)
 	for _, k := range r.clients {
 		id := t.hash.identity(key, k.device, k.browser)
 		if t.users.erase(id) {

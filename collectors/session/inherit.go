@@ -11,10 +11,11 @@ import (
 
 // Inherit gives a mapped event the bot, the channel and the required user that it lacks, and remembers its chat for later events. The
 // values come from the latest chat that has the event's chat ID and does not contradict the event. If there is no such chat, the event
-// stays incomplete. The argument now is the stream time.
+// stays incomplete, or becomes a stray (see [event.Event.Stray]). The argument now is the stream time.
 //
 // The origins track for themselves whether a chat is open, because the caller may go on to count only some of the events.
 func (t *State) Inherit(e *event.Event, now int64) {
+	e.Stray = false
 	if e.Chat == "" {
 		return
 	}
@@ -27,6 +28,9 @@ func (t *State) Inherit(e *event.Event, now int64) {
 	if i < 0 {
 		created, ok := t.newOrigin(e)
 		if !ok {
+			// If the bots' own messages never arrive, the rejections must still fire an alert.
+			hasSeenBot := t.pairs.Len() > 0 || t.origins.count > 0
+			e.Stray = e.Kind.Has(event.FollowsUp) && len(list) == 0 && hasSeenBot
 			return
 		}
 		i = len(list)
@@ -56,7 +60,7 @@ func (t *State) newOrigin(e *event.Event) (origin, bool) {
 		names := pairNames{e.Bot, e.Channel}
 		o := origin{names: unique.Make(names), isTest: e.IsTest()}
 		if c := t.openChat(names, e.Chat); c != nil {
-			o.user = c.user
+			o.user = c.namedUser()
 			o.isTest = false
 		}
 		return o, true
@@ -72,7 +76,7 @@ func (t *State) newOrigin(e *event.Event) (origin, bool) {
 		}
 		if latest == nil || c.touched > latest.touched {
 			latest = c
-			o = origin{names: unique.Make(names), user: c.user, closes: t.chats.due(c)}
+			o = origin{names: unique.Make(names), user: c.namedUser(), closes: t.chats.due(c)}
 		}
 	}
 	return o, latest != nil
@@ -87,11 +91,13 @@ func (t *State) openChat(names pairNames, id string) *chat {
 	return t.chats.At(i)
 }
 
-// inheritTest makes an event that inherits from a test chat a test, because a help desk or a survey tool cannot know the environment.
+// inheritTest makes the events of a test chat tests, because often only its first message tells the environment.
 func inheritTest(e *event.Event, o *origin, now int64) {
 	inherits := e.LacksBotOrChannel() || e.LacksUser()
+	isSurvey := e.Kind.Has(event.FollowsUp) && !e.Kind.Has(event.OpensChat)
+	isInChat := o.isOpen(now) || inherits || isSurvey
 	switch {
-	case inherits && o.isTest && e.Env == "":
+	case isInChat && o.isTest && e.Env == "":
 		e.Env = "test"
 	case inherits || !e.Kind.Has(event.OpensChat):
 	case o.isOpen(now):

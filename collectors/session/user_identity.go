@@ -31,10 +31,15 @@ type identity struct {
 	device, browser name
 }
 
+func (w identity) isNamed() bool { return w.key != (table.Key{}) && !isAnonymous(w.key) }
+
 // identify determines the person, device and browser of an event. It also stores the values that
 // the event reports, both in the person's record and in c, which is nil if the chat is not open.
 func (t *State) identify(f *Fact, c *chat) identity {
 	w := identity{key: t.userKey(f.Event)}
+	if f.Mapped && f.LacksUser() {
+		w.key = t.assumeAnonymous(f, c)
+	}
 	device, browser := t.reportedClient(f.Event)
 	w.device = device
 	w.browser = browser

@@ -140,23 +140,27 @@ func (t *State) dateOfHour(hour, pastMidnight uint32) Date {
 	}
 }
 
-// reportRenamedUser adds the visits that move a user to the device and browser that have become known. They
-// affect only the runs of days that include both the user's last visit and the event.
+// reportRenamedUser adds the visits that move a user to the device and browser that have become known.
 func (t *State) reportRenamedUser(f *Fact, lastSeen uint32, from, to client) {
-	before := t.dateOf(lastSeen)
-	today := max(before, t.dateOf(minuteOf(min(f.At, t.clock))))
 	add := func(c client, users int) {
-		v := Visit{Cohort: CohortActive, Device: labelText(t.devices, c.device), Browser: labelText(t.browsers, c.browser), Date: today}
-		// The two visits cancel each other out in a run of days that starts after the last visit.
-		v.Previous = Never
-		v.Users = users
-		f.Visits = append(f.Visits, v)
-		if before < today {
-			v.Previous = before
-			v.Users = -users
-			f.Visits = append(f.Visits, v)
-		}
+		v := Visit{Cohort: CohortActive, Device: labelText(t.devices, c.device), Browser: labelText(t.browsers, c.browser), Users: users}
+		t.correctVisit(f, v, t.dateOf(lastSeen))
 	}
 	add(from, -1)
 	add(to, 1)
+}
+
+// correctVisit adds v.Users to the runs of days that include both the date of an earlier visit and the event.
+func (t *State) correctVisit(f *Fact, v Visit, visited Date) {
+	if visited == Never {
+		return
+	}
+	v.Date = max(visited, t.dateOf(minuteOf(min(f.At, t.clock))))
+	v.Previous = Never
+	f.Visits = append(f.Visits, v)
+	if visited < v.Date { // The two visits cancel each other out in a run of days that starts after the earlier visit.
+		v.Previous = visited
+		v.Users = -v.Users
+		f.Visits = append(f.Visits, v)
+	}
 }

@@ -225,6 +225,8 @@ func (e *Engine) applyEvent(m *stream.Message, result *mapping.Result) collector
 		e.rejectionRun.length++
 		e.warnIfMappingIsNeeded(result.Reject)
 		e.mistakes.ObserveRejected(result.Reject, result.Misnamed, m.Time)
+	case result.Event.Stray:
+		e.mistakes.ObserveStray(result.Event.Kind, m.Time)
 	case result.Event.IsTick():
 		e.traceSummaries.AddMessage(m.Header, m.Time)
 	default:
@@ -237,7 +239,7 @@ func (e *Engine) applyEvent(m *stream.Message, result *mapping.Result) collector
 		return disposition
 	}
 	e.mistakes.Observe(&result.Event, result.Misnamed, m.Time, &e.active.KPIs.Session)
-	e.mistakes.Chats.Observe(e.set.LastFact())
+	e.mistakes.ObserveFact(e.set.LastFact())
 	if mistakes.IsChatEvent(&result.Event) {
 		e.traceSummaries.AddChatEvent(result.Event.Bot)
 	}

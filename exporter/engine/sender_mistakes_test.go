@@ -83,7 +83,10 @@ func TestMistakesOfAMappingAreReportedWithoutItsValues(t *testing.T) {
 			{type: "chat.started", bot: "shop", channel: "sms", user: "u\(.)"}, {type: "message.user"},
 			{type: "message.bot", bot: "shop", channel: "web"})),
 		{type: "chat.started", chat: "c1", bot: "bank", channel: "web", user: "guest"},
-		{type: "chat.ended", chat: ("c1", .text)},
+		{type: "chat.ended", chat: "c1"},
+		{type: "message.bot", chat: .text},
+		(range(20) | {type: "message.operator", chat: "secret \(.)"}),
+		(range(20) | {type: "chat.started", chat: "secret \(.)", bot: "shop", channel: "app"}),
 		error(.text)`)
 	require.NoError(t, err)
 	b := newBroker(nil)
@@ -91,8 +94,11 @@ func TestMistakesOfAMappingAreReportedWithoutItsValues(t *testing.T) {
 	r := run(t, testConfig(func(c *config.Config) { c.Mapping = program }), b, &memoryStore{})
 	r.waitLive(1)
 	warnings := r.EventMistakes()
-	require.Len(t, warnings, 4)
-	for i, want := range []string{"so that it is inherited", "are ambiguous", "chats on channel sms are split", "no earlier event of the chat"} {
+	require.Len(t, warnings, 6)
+	for i, want := range []string{
+		"so that it is inherited", "are ambiguous", "chats on channel sms are split", "nearly all chats on app have no user",
+		"no earlier event of the chat", "Nearly all events of type message.operator match no chat",
+	} {
 		require.Contains(t, warnings[i], want)
 	}
 	require.NotContains(t, fmt.Sprint(warnings, r.Rejects(), r.log.String()), "secret")

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -75,6 +76,9 @@ func (c *counter) say(line string) string {
 	if reject := e.Incomplete(); reject != nil {
 		return "no " + strings.TrimPrefix(reject.Field, "data.")
 	}
+	if e.Stray {
+		return "ignored"
+	}
 	if e.Ambiguous {
 		return e.Bot + " " + e.Channel + "?"
 	}
@@ -110,6 +114,20 @@ func (c *counter) metrics() string {
 	var text bytes.Buffer
 	require.NoError(c.t, expose.NewSnapshot(c.set, c.set.Clock()).Render(&text, expose.Options{Format: expfmt.NewFormat(expfmt.TypeTextPlain)}))
 	return text.String()
+}
+
+// total adds up the series whose text starts with a prefix and contains the given labels.
+func (c *counter) total(prefix string, labels ...string) (sum int) {
+	for line := range strings.Lines(c.metrics()) {
+		lacksLabel := slices.ContainsFunc(labels, func(label string) bool { return !strings.Contains(line, label) })
+		if strings.HasPrefix(line, prefix) && !lacksLabel {
+			words := strings.Fields(line)
+			n, err := strconv.Atoi(words[len(words)-1])
+			require.NoError(c.t, err)
+			sum += n
+		}
+	}
+	return sum
 }
 
 func TestRemovingInheritedFieldsChangesNoMetric(t *testing.T) {
@@ -165,12 +183,22 @@ func TestEventsInheritFromTheLatestChatThatFits(t *testing.T) {
 	const shop, bank = " message.user bot=shop channel=web user=u", " message.user bot=bank channel=sms user=u"
 	for name, lines := range map[string][]string{
 		"unknown chat": {
-			"0s csat.submitted: no bot", "0s csat.submitted bot=shop: no channel", "0s message.user bot=shop channel=web: no user",
-			"0s llm.called chat=: no bot",
+			"0s csat.submitted: no bot", "0s csat.submitted bot=shop: no channel", "0s llm.called chat=: no bot",
+			"0s message.user bot=shop channel=web: shop web",
 		},
+		"a help desk's own chat": {
+			"0s" + shop, "0s handover.requested chat=8: ignored", "0s handover.accepted chat=8: ignored",
+			"0s message.operator chat=8 bot=shop: ignored", "0s chat.ended chat=8: ignored", "0s csat.offered chat=8: ignored",
+			"0s csat.submitted chat=8: ignored", "0s feedback.given chat=8: ignored",
+		},
+		"a bot's chat without names": {
+			"0s" + shop, "0s chat.started chat=8: no bot", "0s message.user chat=8: no bot", "0s element.clicked chat=8: no bot",
+			"0s message.bot chat=8 bot=shop: no channel", "0s llm.called chat=8: no bot",
+		},
+		"a help desk that names the wrong channel": {"0s" + shop, "0s message.operator channel=desk: no bot"},
 		"contradiction":     {"0s" + shop, "0s message.bot bot=bank: no channel", "0s message.bot channel=sms: no bot"},
 		"late survey":       {"0s" + shop, "168h29m csat.submitted: shop web"},
-		"expiry":            {"0s" + shop, "173h csat.submitted: no bot"},
+		"expiry":            {"0s" + shop, "173h csat.submitted: ignored"},
 		"messenger":         {"0s" + bank, "191h message.user: bank sms"},
 		"reused ID":         {"0s" + shop, "1h" + bank, "0s csat.submitted bot=shop: shop web", "0s handover.accepted: bank sms"},
 		"transfer":          {"0s" + shop, "0s chat.ended", "0s" + bank, "0s handover.accepted: bank sms"},
@@ -218,6 +246,22 @@ func TestEventsThatInheritFromATestChatAreTests(t *testing.T) {
 	assert.Empty(t, envOfSurvey(), "a real chat has reused the ID")
 }
 
+func TestEventsOfATestChatAreTestsWhicheverFieldsTheyHave(t *testing.T) {
+	const names = " bot=shop channel=web user=u"
+	c := newCounter(t, collectors.Defaults())
+	c.say("0s chat.started env=test" + names)
+	for _, kind := range strings.Fields("message.bot message.user llm.called handover.requested chat.ended csat.submitted") {
+		c.restart()
+		c.say("1m " + kind + names)
+	}
+	assert.Equal(t, 7, c.total(`bot_events_ignored_total{reason="test"}`))
+
+	c.say("1m message.user" + names)
+	c.say("0s message.user chat=8 env=test" + names)
+	c.say("0s message.user chat=8 env=production" + names)
+	assert.Equal(t, 2, c.total("bot_chats_started_total"), "a later chat and an explicit env are real")
+}
+
 func TestRememberedChatsHaveALimitAndExpire(t *testing.T) {
 	cfg := collectors.Defaults()
 	cfg.Session.MaxMessages = 3
@@ -225,7 +269,7 @@ func TestRememberedChatsHaveALimitAndExpire(t *testing.T) {
 	for _, chat := range []string{"bot=shop chat=1", "bot=bank chat=1", "bot=shop chat=2", "bot=shop chat=3", "bot=shop chat=4"} {
 		c.say("1h chat.started channel=web user=u " + chat)
 	}
-	assert.Equal(t, "no bot", c.say("1h csat.submitted chat=1"))
+	assert.Equal(t, "ignored", c.say("1h csat.submitted chat=1"))
 	assert.Equal(t, "shop web", c.say("0s csat.submitted chat=2"))
 	c.say("240h custom bot=shop channel=web chat=")
 	assert.Nil(t, c.origins())
@@ -252,7 +296,7 @@ func TestErasedUserIsNotInherited(t *testing.T) {
 		erased := c.set.Eraser()("shop", []string{"web"}, user)
 		assert.Equal(t, session.Erased{Users: 1, Persons: 1, Origins: 1}, erased)
 		c.restart()
-		assert.Equal(t, "no user", c.say("0s message.user chat=4915112345 bot=shop"))
+		assert.Zero(t, c.apply(0, fields{"type": "message.user", "chat": 4915112345, "bot": "shop"}).UserKey)
 		assert.Equal(t, "shop web", c.say("0s csat.submitted chat=4915112345 bot=shop"))
 		assert.Equal(t, "bank web", c.say("0s message.user chat=4915112345 bot=bank"))
 
@@ -287,8 +331,11 @@ func TestIgnoredMessagesAreCountedInAnOptionalSection(t *testing.T) {
 	assert.True(t, c.set.HasValidEvents())
 	before := required()
 	c.apply(0, fields{})
+	c.say("0s message.operator chat=8")
 	assert.Equal(t, before, required())
 	c.restart()
+	assert.Equal(t, 1, c.total(`bot_events_ignored_total{reason="unknown_chat"}`))
+	assert.Zero(t, c.total("bot_events_rejected_total"))
 	assert.Contains(t, c.metrics(), "bot_events_ignored_total{reason=\"mapping\"} 2\n")
 	assert.Contains(t, c.metrics(), "bot_events_ignored_total{reason=\"test\"} 1\n")
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
@@ -17,7 +18,7 @@ import (
 
 // Detector examines events and keeps the warnings about them. It is not safe for concurrent use.
 type Detector struct {
-	Chats chatsample.Sample // the caller adds the counted events; its problems are of the kind EventFields
+	Chats chatsample.Sample // its problems are of the kind EventFields
 
 	log      *slog.Logger
 	warnings warningTable
@@ -26,10 +27,15 @@ type Detector struct {
 	chats  []chatSources                 // hash table of recent chats; on a collision, the newer chat replaces the older chat
 	shared sharedid.Detector
 	badIDs []lint.BadID // scratch space
+
+	anonymous map[metric.Pair]recentCases // the mapped chats that have no user
+	strays    [32]recentCases             // by event kind, the mapped events that found no chat
 }
 
 // NewDetector returns a Detector without warnings.
-func NewDetector(log *slog.Logger) *Detector { return &Detector{log: log} }
+func NewDetector(log *slog.Logger) *Detector {
+	return &Detector{log: log, anonymous: map[metric.Pair]recentCases{}}
+}
 
 // Observe examines an event that was counted with the given settings. It does not retain its arguments.
 func (d *Detector) Observe(e *event.Event, misnamed []event.Misnamed, stored int64, cfg *session.Config) {

@@ -5,7 +5,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/sharedid"
@@ -44,6 +46,8 @@ type warningKey struct {
 	shared  sharedid.Problems
 
 	notInherited bool
+	pair         metric.Pair // whose chats have no user
+	stray        event.Kind  // of the events that find no chat
 }
 
 type warning struct {

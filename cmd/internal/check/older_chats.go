@@ -17,11 +17,6 @@ import (
 // olderMessages is the number of messages before --last that readOlderMessages adds.
 const olderMessages = 20_000
 
-// followUps lists the events that help desks and survey tools send, which rarely know more than the chat's ID.
-var followUps = []event.Kind{
-	event.HandoverAccepted, event.MessageOperator, event.ChatEnded, event.CSATOffered, event.CSATSubmitted, event.FeedbackGiven,
-}
-
 // maxLoneFollowUps is how many follow-ups an input may have without any chat. More suggest that the bot's messages are missing.
 const maxLoneFollowUps = 10
 
@@ -40,7 +35,7 @@ func (c *checker) hasOnlyFewFollowUps() bool {
 		}
 	}
 	pending := c.trial.unknown.pending
-	isOther := func(p pendingRejection) bool { return !slices.Contains(followUps, p.kind) }
+	isOther := func(p pendingRejection) bool { return !p.kind.Has(event.FollowsUp) }
 	return len(pending) <= maxLoneFollowUps && !slices.ContainsFunc(pending, isOther)
 }
 

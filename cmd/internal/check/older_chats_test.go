@@ -67,17 +67,17 @@ func requireTotals(t *testing.T, stdin, args string, rejected, skipped int) {
 	require.Regexp(t, fmt.Sprintf(`(?s)"ok": ?%t.*%s`, rejected == 0, want), transcript(t, stdin, args+" --format=json", ""))
 }
 
-func TestChatThatLacksAFieldFailsInAnySample(t *testing.T) {
+func TestChatThatLacksItsBotOrChannelFailsInAnySample(t *testing.T) {
 	for _, c := range []struct {
 		name, first, others string
 		rejected            int
 	}{
 		{"no channel in any message", "bot user", "bot user", 4},
 		{"no bot in any message", "channel user", "channel user", 4},
-		{"no user in any message", "bot channel", "bot channel", 2},
+		{"no user in any message", "bot channel", "bot channel", 0}, // an anonymous chat
 		{"no channel in the first message", "bot user", "", 4},
 		{"no bot in the first message", "channel user", "", 4},
-		{"no user in the first message", "bot channel", "", 2},
+		{"no user in the first message", "bot channel", "", 0},
 	} {
 		validOthers := allNames
 		if c.others == "" {
@@ -118,7 +118,10 @@ func TestOnlyChatsThatCanBeOlderThanTheInputAreExcused(t *testing.T) {
 		"a campaign without a channel":  {[]sampleEvent{{90, "bad", "message.bot", "bot user"}}, 1, 0},
 		"a late human agent":            {[]sampleEvent{{90, "old", "message.operator", ""}, {91, "old", "message.user", ""}}, 0, 2},
 		"a user answers an early reply": {
-			[]sampleEvent{{20, "old", "message.bot", "bot channel"}, {45, "old", "message.user", ""}}, 0, 1,
+			[]sampleEvent{{20, "old", "message.bot", ""}, {45, "old", "message.user", ""}}, 0, 2,
+		},
+		"a reply names the bot and the channel": {
+			[]sampleEvent{{20, "old", "message.bot", "bot channel"}, {45, "old", "message.user", ""}}, 0, 0,
 		},
 		"users come back after a timeout": {
 			append(namelessChats(80, 3), sampleEvent{90, "valid0", "message.user", ""}), 0, 12,

@@ -10,15 +10,15 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/eventfile"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 )
 
 // unknownChats tracks the mapped events that found no chat to inherit from. They are normal if their chats began before the input.
 type unknownChats struct {
-	hasChat bool               // a user's event was complete, so the mapping does name the bot, the channel and the user
+	hasChat bool               // a user's event was complete, so the mapping does name the bot and the channel
 	pending []pendingRejection // rejections that count unless their chats can have begun before the input
 
 	isValid      map[shape]bool      // the shapes of the events that were complete or could inherit
@@ -86,6 +86,7 @@ func (c *checker) inherit(where position, m eventfile.Message, e *event.Event, h
 	u.now = cmp.Or(m.Stored, e.Time, u.now)
 	u.extendTimeline(id, e.Kind)
 	c.explainer.Inherit(u.now, e)
+	e.Stray = false // The exporter ignores strays, but they are evidence here.
 	reject := e.Incomplete()
 	if reject == nil {
 		u.isValid[before] = true
@@ -97,7 +98,7 @@ func (c *checker) inherit(where position, m eventfile.Message, e *event.Event, h
 	}
 	findings = slices.Insert(hints, 0, lint.IncompleteFinding(reject))
 	mayBeOlder := reject.NotInherited && e.Kind != event.ChatStarted
-	isFull := !u.hasChat && len(u.pending) == maxPending && !slices.Contains(followUps, e.Kind)
+	isFull := !u.hasChat && len(u.pending) == maxPending && !e.Kind.Has(event.FollowsUp)
 	if !mayBeOlder || isFull {
 		return findings, false
 	}
@@ -116,7 +117,7 @@ func (u *unknownChats) extendTimeline(id uint64, kind event.Kind) {
 	if !seen && len(u.timelines) >= maxSeenMessages {
 		return
 	}
-	if !seen && !slices.Contains(followUps, kind) {
+	if !seen && !kind.Has(event.FollowsUp) {
 		u.first = cmp.Or(u.first, u.now)
 		t.appearedAt = time.Duration(u.now - u.first)
 	}
@@ -194,7 +195,8 @@ func (u *unknownChats) summary() string {
 	}
 	fields := strings.Join(slices.Sorted(maps.Keys(u.missing)), " or ")
 	return "These events cannot be counted, because no earlier event of their chat names the " + fields + ": " +
-		strings.Join(counts, ", ") + ". That is normal only for chats that began before the first message read."
+		strings.Join(counts, ", ") + ". That is normal only for chats that began before the first message read, and for a " +
+		"help desk's own chats."
 }
 
 func (u *unknownChats) isMostlyUnsorted() bool { return 2*u.unsorted > u.known }
@@ -215,12 +217,12 @@ func (u *unknownChats) warnings(isBrief bool) (list []string) {
 	}
 	mostAreKnownLate := u.knownLate >= minStrays && 2*u.knownLate > u.known
 	if mostAreKnownLate || u.knownAfterGreeting >= minStrays {
-		list = append(list, fmt.Sprintf("in %d of %d chats, events arrive before the event that names the bot, channel and user, so the "+
+		list = append(list, fmt.Sprintf("in %d of %d chats, events arrive before the event that names the bot and channel, so the "+
 			"exporter rejects them; set those fields in each chat's first event, or yield empty for it", u.knownLate, u.known))
 	}
 	if len(u.late) >= minStrays && (u.rejectsLate || 4*len(u.late) > u.known) {
 		list = append(list, fmt.Sprintf("%d chats begin with a user message that has nothing to inherit from, so the exporter rejects "+
-			"them unless their users have come back to older chats; set bot, channel and user in each chat's first event, or check "+
+			"them unless their users have come back to older chats; set bot and channel in each chat's first event, or check "+
 			"a longer period", len(u.late)))
 	}
 	sharesIDs := u.contradicting[event.MessageUser] > 0
@@ -236,11 +238,12 @@ func (u *unknownChats) warnings(isBrief bool) (list []string) {
 		}
 	}
 	for _, kind := range slices.Sorted(maps.Keys(u.strays)) {
-		if min(u.strays[kind], u.skipped[kind]) < minStrays || u.inherited[kind] > 0 {
+		total := u.skipped[kind] + u.inherited[kind]
+		if min(u.strays[kind], u.skipped[kind]) < minStrays || !mistakes.NearlyAll(u.skipped[kind], total) {
 			continue
 		}
-		list = append(list, fmt.Sprintf("events of type %s never match a chat to inherit from, so the exporter rejects %s; set chat to the "+
-			"same ID as in the user's messages, or read more messages if those chats are older", kind, cli.Plural(u.skipped[kind], "event")))
+		list = append(list, fmt.Sprintf("%d of %d events of type %s match no chat to inherit from, so they are not counted; set chat to "+
+			"the same ID as in the user's messages, or read more messages if those chats are older", u.skipped[kind], total, kind))
 	}
 	return list
 }

@@ -33,8 +33,7 @@ const MessageIsAnID = "data.message is the ID of the message, not its text"
 const AnonymousUserAdvice = "send each person's own ID, or the chat ID if the person is unknown"
 
 // MappedUserAdvice replaces AnonymousUserAdvice for mapped events, where the chat ID would add a second user to a chat that has a user.
-const MappedUserAdvice = "leave the field out where a message lacks the person's ID, so that it is inherited, and use the chat ID only " +
-	"if no message of the chat names the person"
+const MappedUserAdvice = "leave the field out where a message lacks the person's ID, so that it is inherited or the chat is anonymous"
 
 // Finding describes the problem. Unlike other findings, it never contains personal data, because it
 // quotes only well-known placeholders.

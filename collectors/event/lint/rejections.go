@@ -65,9 +65,6 @@ func IncompleteFinding(r *event.Reject) Finding {
 		f.Text = "is absent, and no earlier event of the chat is known to have it; set it in each chat's first event, and use the same " +
 			"chat ID in all events"
 	}
-	if f.Field == "user" {
-		f.Text += "; a chat that has no user ID at all can use its own ID"
-	}
 	return f
 }
 

@@ -122,7 +122,8 @@ func (d *Detector) Observe(e *event.Event, stored int64) (found Problems) {
 	if i < 0 {
 		return 0
 	}
-	if sender == event.SenderUser {
+	isAnonymous := e.Mapped && e.LacksUser()
+	if sender == event.SenderUser && !isAnonymous {
 		user := e.UserKey[0] // An inherited user has no text.
 		if user == 0 {
 			user = maphash.String(d.seed, e.User)

@@ -16,7 +16,8 @@ var errNeedsEarlierChats = errors.New("an event needs the chats before its range
 func mustInherit(results []mapping.Result) bool {
 	return slices.ContainsFunc(results, func(r mapping.Result) bool {
 		missing := r.Event.Incomplete()
-		return r.Reject == nil && missing != nil && missing.NotInherited
+		lacksUser := r.Event.Mapped && r.Event.LacksUser()
+		return r.Reject == nil && (lacksUser || missing != nil && missing.NotInherited)
 	})
 }
 

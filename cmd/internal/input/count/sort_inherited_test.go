@@ -22,7 +22,7 @@ func TestSortedEventsInheritByTimeAndOtherwiseByFileOrder(t *testing.T) {
 {"at": 9000, "type": "chat.started", "bot": "bank", "channel": "web", "user": "u"}
 {"at": 20}
 {"at": 60, "type": "csat.offered"}
-{"at": 70, "type": "csat.offered", "chat": 8}
+{"at": 70, "type": "message.bot", "chat": 8}
 `
 	cfg := config.Defaults()
 	var err error

@@ -1,0 +1,101 @@
+package session
+
+import "github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
+
+// A mapped chat whose user no event has named has an anonymous user, who is identified by the chat's key. If an event names the user
+// later, that person replaces the anonymous user. A counter cannot take a user back, so an anonymous user is counted as new only when
+// the chat closes.
+
+// anonymousMark is the lower half of every anonymous user's key, so that checkpoints need no flag for these users.
+const anonymousMark = 1
+
+func anonymousUser(chat uint64) table.Key { return table.Key{Hi: chat, Lo: anonymousMark} }
+
+func isAnonymous(user table.Key) bool { return user.Lo == anonymousMark }
+
+// namedUser returns the chat's user, or the zero key if the user is anonymous.
+func (c *chat) namedUser() table.Key {
+	if isAnonymous(c.user) {
+		return table.Key{}
+	}
+	return c.user
+}
+
+// assumeAnonymous returns the user of an event that needs a user, but has neither named nor inherited a user.
+func (t *State) assumeAnonymous(f *Fact, c *chat) table.Key {
+	if c != nil && c.user != (table.Key{}) {
+		return c.user
+	}
+	user := anonymousUser(t.keyOf(f))
+	if _, returns := t.anonymousRecord(user); returns && c != nil {
+		t.keepPerson(f.chat, user) // see isUncounted
+	}
+	return user
+}
+
+// isUncounted reports whether chat i is the first chat of an anonymous user. Later chats have an entry in t.contacts.
+func (t *State) isUncounted(i uint32, user table.Key) bool {
+	if i == 0 || !isAnonymous(user) {
+		return false
+	}
+	_, returns := t.contacts.Get(t.contactKey(i))
+	return !returns
+}
+
+// anonymousRecord returns the key of an anonymous user's record, or false if there is no record.
+func (t *State) anonymousRecord(user table.Key) (table.Key, bool) {
+	p, ok := t.users.persons.Get(user)
+	if !ok {
+		return table.Key{}, false
+	}
+	device, _ := t.existingLabel(t.devices, p.device)
+	browser, _ := t.existingLabel(t.browsers, p.browser)
+	id := t.hash.identity(user, device, browser)
+	return id, t.users.knows(id)
+}
+
+// uncountedUser returns the labels of the user who is counted as new when chat i closes, or nil.
+func (t *State) uncountedUser(i uint32) *Client {
+	user := t.chats.At(i).user
+	if !t.isUncounted(i, user) {
+		return nil
+	}
+	id, ok := t.anonymousRecord(user)
+	if !ok {
+		return nil
+	}
+	record, _ := t.users.known.Get(id)
+	_, device, browser := t.Group(int(record.group()))
+	return &Client{device, browser}
+}
+
+// replaceAnonymous moves the activity of the chat's anonymous user, if there is any, to the person whom the event has named. The last
+// argument is the user that the open chat had before the event.
+func (t *State) replaceAnonymous(f *Fact, named identity, previous table.Key) {
+	anonymous := anonymousUser(t.keyOf(f))
+	from, ok := t.anonymousRecord(anonymous)
+	if !ok {
+		return
+	}
+	record, _ := t.users.known.Get(from)
+	t.cancelVisits(f, from, &record)
+	t.users.erase(from)
+	t.users.persons.Delete(anonymous)
+	lastSeen := int64(record.last-minuteOf(0)) * nanosPerMinute
+	to := t.seeUser(f, named, lastSeen, record.asked.hour() != 0)
+	t.days.rename(from, to, f.Pair)
+	f.NewUser = f.NewUser && t.isUncounted(f.chat, previous)
+}
+
+// cancelVisits takes back the visits of a user's record.
+func (t *State) cancelVisits(f *Fact, id table.Key, record *user) {
+	_, device, browser := t.Group(int(record.group()))
+	late, _ := t.users.pastMidnight.Get(id)
+	lastSeen := t.dateOf(record.last)
+	t.correctVisit(f, Visit{Cohort: CohortActive, Device: device, Browser: browser, Users: -1}, lastSeen)
+	// The hour of the first visit can span midnight, and most chats last less than an hour.
+	firstSeen := t.dateOf(min(60*record.first.hour()+59, record.last))
+	t.correctVisit(f, Visit{Cohort: CohortNew, Users: -1}, firstSeen)
+	t.correctVisit(f, Visit{Cohort: CohortReturning, Users: -1}, t.dateOfHour(record.returned.hour(), late.returned))
+	t.correctVisit(f, Visit{Cohort: CohortRequestedHandover, Users: -1}, t.dateOfHour(record.asked.hour(), late.asked))
+}
