@@ -44,6 +44,7 @@ type Explainer struct {
 	maxIdle  time.Duration             // longest time that a chat can stay open without events
 	open     map[uint32]*openChat      // keyed by session number
 	closed   map[string]session.Reason // why each chat was last closed, by its name
+	endedAt  map[string]int64          // event time of each chat's last chat.ended, by the chat's name
 	raters   map[string]string         // user who gave the last feedback or CSAT rating, keyed by chat and message
 	allStats []*channelStats           // one per bot and channel, in order of first appearance
 	sample   chatsample.Sample
@@ -60,6 +61,7 @@ type openChat struct {
 	stats             *channelStats
 	events            int
 	userKnown         bool
+	identified        bool // the user is known and not anonymous
 	clickedQuickReply bool
 	lastSender        event.Sender
 	source            string // CloudEvents source attribute of the chat's first chat.started or user event
@@ -69,7 +71,8 @@ type openChat struct {
 func New(cfg collectors.Config) *Explainer {
 	s := cfg.Session
 	ex := &Explainer{set: collectors.New(cfg), open: map[uint32]*openChat{}, closed: map[string]session.Reason{},
-		raters: map[string]string{}, maxIdle: max(s.IdleTimeout, s.OperatorTimeout), timeouts: s.TimeoutsByChannel()}
+		endedAt: map[string]int64{}, raters: map[string]string{},
+		maxIdle: max(s.IdleTimeout, s.OperatorTimeout), timeouts: s.TimeoutsByChannel()}
 	for _, timeout := range s.IdleTimeouts {
 		ex.maxIdle = max(ex.maxIdle, timeout)
 	}
@@ -184,6 +187,7 @@ func (ex *Explainer) describeSession(f *session.Fact, parts *phrases) {
 	if f.Kind.Has(event.Standalone) {
 		return
 	}
+	ex.checkOrder(f)
 	if f.Session == 0 {
 		switch {
 		case f.Kind.Has(event.OpensChat):
@@ -229,7 +233,18 @@ func (ex *Explainer) describeSession(f *session.Fact, parts *phrases) {
 	}
 	c.events++
 	c.userKnown = c.userKnown || f.Seen
+	c.identified = c.identified || f.Identified
 	c.clickedQuickReply = c.clickedQuickReply || f.Element == event.QuickReply
+}
+
+// checkOrder counts the messages that arrive after their chat's end, although they are older.
+func (ex *Explainer) checkOrder(f *session.Fact) {
+	if f.Kind == event.ChatEnded {
+		ex.endedAt[chatName(f.Event)] = f.At
+	}
+	if f.Kind.Sender() != 0 && f.At < ex.endedAt[chatName(f.Event)] {
+		ex.statsFor(f.Event).afterEnd++
+	}
 }
 
 func (ex *Explainer) closeChat(ended *session.Chat) *openChat {

@@ -20,6 +20,7 @@ import (
 type channelStats struct {
 	bot, channel string
 	idleTimeout  time.Duration
+	mapped       bool
 
 	events, ignored, duplicates int
 	traced, directMessages      int // events that were derived from traces, and messages that were not
@@ -32,6 +33,7 @@ type channelStats struct {
 	// that repeat an earlier message ID although a different sender wrote last.
 	messages, reusedIDs int
 	csatRatings         int // number of CSAT ratings on the default scale
+	afterEnd            int // messages that arrived after their chat's chat.ended, but are older
 	maxScore            uint8
 	users               int
 	errors, topics      distinctValues
@@ -40,9 +42,13 @@ type channelStats struct {
 	segments            distinctValues // segments of the chats that a user started
 	segmentChanges      int            // events that name another segment than their chat has
 
+	handoverTopics map[string]int // chats with a handover request, by their topic at that time
+	otherTopics    map[string]int // the other chats, by their last topic
+
 	chats       int // closed chats that a user started
 	resumed     int // user-started chats with the ID of a chat that had timed out
 	anonymous   int // user-started chats without a known user
+	unnamed     int // user-started chats whose user no event has named
 	clickOnly   int // user-started chats in which the user clicked a quick reply but sent no message
 	botOnly     int // closed chats that no user started, excluding proactive chats
 	singleEvent int // closed chats with only one event
@@ -90,7 +96,8 @@ func (ex *Explainer) statsFor(e *event.Event) *channelStats {
 			return s
 		}
 	}
-	s := &channelStats{bot: strings.Clone(e.Bot), channel: strings.Clone(e.Channel), idleTimeout: ex.timeouts(e.Channel).Idle}
+	s := &channelStats{bot: strings.Clone(e.Bot), channel: strings.Clone(e.Channel), idleTimeout: ex.timeouts(e.Channel).Idle,
+		mapped: e.Mapped, handoverTopics: map[string]int{}, otherTopics: map[string]int{}}
 	ex.allStats = append(ex.allStats, s)
 	return s
 }
@@ -142,6 +149,9 @@ func (s *channelStats) addEvent(f *session.Fact) {
 	if f.FirstRating || f.FirstCSAT {
 		s.ratings++
 	}
+	if f.HandoverTopic != "" {
+		s.handoverTopics[strings.Clone(f.HandoverTopic)]++
+	}
 	if f.NewUser {
 		s.users++
 	}
@@ -170,6 +180,9 @@ func (s *channelStats) addChat(c *openChat, ended *session.Chat) {
 	if c.events == 1 {
 		s.singleEvent++
 	}
+	if ended.NewUser != nil {
+		s.users++
+	}
 	switch {
 	case ended.Started:
 		s.chats++
@@ -178,6 +191,12 @@ func (s *channelStats) addChat(c *openChat, ended *session.Chat) {
 		s.outcomes[ended.Outcome]++
 		if !c.userKnown {
 			s.anonymous++
+		}
+		if !c.identified {
+			s.unnamed++
+		}
+		if ended.Topic != "" && !ended.Requested {
+			s.otherTopics[strings.Clone(ended.Topic)]++
 		}
 		if ended.Outcome == session.Unengaged && c.clickedQuickReply {
 			s.clickOnly++
@@ -199,7 +218,7 @@ const minCSATRatings = 20
 // merely in another chat.
 var incompleteChatChecks = []func(*channelStats) string{
 	func(s *channelStats) string {
-		return warnIf(s.userMessages > 0 && s.replies == 0,
+		return warnIf(s.userMessages > 0 && s.replies == 0 && !s.endsTooEarly(),
 			"found %s but no bot responses; send a message.bot event for each response, with the same data.chat as the user's message",
 			cli.Plural(s.userMessages, "user message"))
 	},
@@ -223,6 +242,15 @@ var incompleteChatChecks = []func(*channelStats) string{
 // checks detect likely mistakes in a bot's integration. Each returns a warning, or "" if it finds
 // no problem.
 var checks = []func(*channelStats) string{
+	func(s *channelStats) string {
+		return warnIf(s.mapped && s.unnamed > s.anonymous && mistakes.NearlyAll(s.unnamed, s.chats),
+			"no user ID in %d of %s; %s", s.unnamed, cli.Plural(s.chats, "chat"), mistakes.AnonymousChatsAdvice)
+	},
+	func(s *channelStats) string {
+		return warnIf(s.endsTooEarly(), "%s happened before chat.ended but arrived after it, so chats are incomplete or counted "+
+			"twice; send chat.ended last, after any transcript", cli.Plural(s.afterEnd, "message"))
+	},
+	(*channelStats).checkHandoverTopics,
 	func(s *channelStats) string {
 		return warnIf(s.clickOnly > 0, "%d of %s ended as unengaged because quick reply clicks had no message.user event; for each "+
 			"such click, also send message.user with data.input set to button", s.clickOnly, cli.Plural(s.chats, "chat"))
@@ -274,8 +302,9 @@ var checks = []func(*channelStats) string{
 			formatDuration(int64(-s.minDelay)))
 	},
 	func(s *channelStats) string {
-		return warnIf(s.timed < s.events, "no time attribute in %d of %s, so the time of storage is used instead (in a file, the "+
-			"previous event's time); set time in every event", s.events-s.timed, cli.Plural(s.events, "event"))
+		mayLackTime := s.mapped && s.timed > 0 // Many platforms have no time in some of their messages.
+		return warnIf(s.timed < s.events && !mayLackTime, "no time attribute in %d of %s, so the time of storage is used instead "+
+			"(in a file, the previous event's time); set time in every event", s.events-s.timed, cli.Plural(s.events, "event"))
 	},
 	func(s *channelStats) string {
 		return warnIf(s.duplicates > maxCoincidences && s.duplicates*10 > s.events,
@@ -284,6 +313,31 @@ var checks = []func(*channelStats) string{
 	func(s *channelStats) string {
 		return warnIf(s.events == 0 && s.ignored > 0, "all events were ignored because data.env is test; omit data.env in production")
 	},
+}
+
+// endsTooEarly reports whether chat.ended overtakes more than an occasional message.
+func (s *channelStats) endsTooEarly() bool { return 10*s.afterEnd > s.userMessages+s.botMessages }
+
+// minHandovers is how many handovers are needed to judge their topics.
+const minHandovers = 10
+
+// checkHandoverTopics looks for a topic that has at least 90% of the handovers, but less than half of the other chats.
+func (s *channelStats) checkHandoverTopics() string {
+	handovers := sumOf(s.handoverTopics)
+	for topic, n := range s.handoverTopics {
+		if n >= minHandovers && 10*n >= 9*handovers && 2*s.otherTopics[topic] < sumOf(s.otherTopics) {
+			return fmt.Sprintf("the topic %q has %d of %d handovers; if it only means that the user asks for a human agent, leave it out "+
+				"of data.topic, because it replaces the chat's real topic", topic, n, handovers)
+		}
+	}
+	return ""
+}
+
+func sumOf(counts map[string]int) (sum int) {
+	for _, n := range counts {
+		sum += n
+	}
+	return sum
 }
 
 func (v *distinctValues) check(field, example string) string {

@@ -98,6 +98,7 @@ func TestEventsAddUpInChannelStats(t *testing.T) {
 	require.Equal(t, []*channelStats{{
 		bot: "shop", channel: "web", events: 12, ignored: 1, duplicates: 1, directMessages: 3, userMessages: 1, replies: 1, botMessages: 2, requests: 1, accepted: 1, messages: 3,
 		idleTimeout: 30 * time.Minute, answered: 1, ratings: 1, replacedCSAT: 2,
+		handoverTopics: map[string]int{"returns": 1}, otherTopics: map[string]int{},
 		csatRatings: 2, maxScore: 4, users: 1, chats: 1, outcomes: [len(channelStats{}.outcomes)]int{session.Escalated: 1}, timed: 12, clamped: 1, tooOld: 1,
 		errors: one("timeout"), topics: one("returns"), agents: one("faq"), keys: one("sale"), sources: one("/bots/shop"),
 	}}, explainer.allStats)
