@@ -44,10 +44,12 @@ func TestConcatenatedDumpsCountLikeOneStream(t *testing.T) {
 		{"chats", "--format=csv", "--from=2026-03-02", "--to=2026-03-03"},
 	} {
 		t.Run(command[0], func(t *testing.T) {
-			_, want, _ := runCommand(t, oneStream, append(command, mapping, "-")...)
-			code, got, stderr := runCommand(t, twoStreams, append(command, mapping, "-")...)
+			_, want, _ := runCommand(t, "", append(command, mapping, testutil.TempFile(t, "a.dump", oneStream))...)
+			code, got, stderr := runCommand(t, "", append(command, mapping, testutil.TempFile(t, "a.dump", twoStreams))...)
 			require.Zero(t, code, stderr)
 			require.Equal(t, want, got)
 		})
 	}
+	_, live, _ := runCommand(t, twoStreams, "check", "--explain", mapping, "-")
+	require.Contains(t, live, "missed handover", "check must not wait for the end of a pipe, so it cannot merge it")
 }

@@ -23,6 +23,7 @@ func (c *checker) checkFile(ctx context.Context, file *inputfile.File, stderr io
 		}
 		defer file.ShowProgress("checking")()
 	}
+	file.IsLive = !file.IsRegular()
 	file.Quiet = true // The summary of a chat log is part of this command's output.
 	if err := file.Open(ctx); err != nil {
 		return err

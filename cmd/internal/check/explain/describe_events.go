@@ -72,6 +72,8 @@ func (p *phrases) message(f *session.Fact) {
 		p.add("responded after an unknown time")
 	case f.IsFirstAnswer:
 		p.add("responded after %s", formatDuration(f.Response))
+	case f.IsStaleAnswer:
+		p.add("probably a notice or a survey, so it has no response time")
 	case f.Proactive:
 		p.add("proactive message")
 	default:
@@ -215,7 +217,7 @@ func (ex *Explainer) describeEnd(c *session.Chat) string {
 	case c.ProactiveResult == session.Ignored:
 		return how + "; the user did not reply to the proactive message"
 	case !c.Started:
-		return how + "; the chat is not counted because the user did nothing in it"
+		return how + "; the chat is not counted because no user started it"
 	}
 	text := fmt.Sprintf("%s; outcome: %s, duration: %s, user messages: %d", how, c.Outcome, formatDuration(c.Duration), c.Messages)
 	if c.Segment != "" {

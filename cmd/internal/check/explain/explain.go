@@ -204,6 +204,8 @@ func (ex *Explainer) describeSession(f *session.Fact, parts *phrases) {
 		c = &openChat{name: chatOf(f.Event), stats: ex.statsFor(f.Event)}
 		ex.open[f.Session] = c
 		switch {
+		case f.Initiator == session.NotStarted && f.Kind.Has(event.UserActs):
+			parts.add("follows the end of its chat, so it starts a new chat only if somebody reacts")
 		case ex.closed[c.name.String()] != 0:
 			parts.add("new chat opened with the ID of an earlier chat")
 		case f.Initiator != session.NotStarted:
@@ -212,7 +214,7 @@ func (ex *Explainer) describeSession(f *session.Fact, parts *phrases) {
 			parts.add("chat opened, but not counted until the user acts")
 		}
 	} else if f.Initiator != session.NotStarted {
-		parts.add("chat is now counted because the user acted")
+		parts.add("chat is now counted")
 	}
 	if f.Initiator != session.NotStarted && ex.closed[c.name.String()] == session.ReasonIdle {
 		c.stats.resumed++

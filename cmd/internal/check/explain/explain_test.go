@@ -95,7 +95,11 @@ func TestEventsOfChatAreExplained(t *testing.T) {
 		{time.Hour, event.Event{Kind: event.MessageUser, User: "ada"}, "message.user: new chat opened with the ID of an earlier chat; awaiting a response; repeat contact (the user's previous chat was escalated); returning user"},
 		{0, event.Event{Kind: event.ChatEnded, HasTime: true, Time: 1}, "chat.ended: event time is too far in the past, so the time at which it was stored is used instead; chat closed; outcome: abandoned, duration: 0s, user messages: 1"},
 		{0, event.Event{Kind: event.MessageBot, Chat: "b", Proactive: true}, "message.bot: chat opened, but not counted until the user acts; proactive message"},
-		{time.Minute, event.Event{Kind: event.ElementClicked, Chat: "b", User: "ada", Title: "Yes"}, `element.clicked: chat is now counted because the user acted; user replied to the proactive message; user clicked "Yes"; repeat contact (the user's previous chat was abandoned); user counted as active`},
+		{time.Minute, event.Event{Kind: event.ElementClicked, Chat: "b", User: "ada", Title: "Yes"}, `element.clicked: chat is now counted; user replied to the proactive message; user clicked "Yes"; repeat contact (the user's previous chat was abandoned); user counted as active`},
+		{0, event.Event{Kind: event.ChatEnded, Chat: "b"}, "chat.ended: chat closed; outcome: unengaged, duration: 0s, user messages: 0"},
+		{time.Minute, event.Event{Kind: event.MessageUser, Chat: "b", User: "ada"}, "message.user: follows the end of its chat, so it starts a new chat only if somebody reacts; awaiting a response; user counted as active"},
+		{time.Second, event.Event{Kind: event.CSATSubmitted, Chat: "b", Score: 4}, "csat.submitted: CSAT rating 4; user counted as active"},
+		{time.Hour / 4, event.Event{Kind: event.MessageBot, Chat: "b"}, "message.bot: probably a notice or a survey, so it has no response time"},
 	} {
 		have := explainer.sendAfter(step.after, step.event)
 		_, have, _ = strings.Cut(have, " web ")
@@ -119,7 +123,7 @@ func TestIdleChatsAreClosed(t *testing.T) {
 		Kind: event.HandoverRequested, Via: event.ViaTakeover, Bot: "shop", Channel: "whatsapp", Chat: "e", User: "ada",
 		HasTime: true, Time: explainer.clock.Add(4 * time.Minute).UnixNano(), // the bot's clock is ahead
 	})
-	require.Equal(t, "shop web d: chat is still open and will time out unless more events arrive; the chat is not counted because the user did nothing in it\n"+
+	require.Equal(t, "shop web d: chat is still open and will time out unless more events arrive; the chat is not counted because no user started it\n"+
 		"shop whatsapp e: chat is still open and will time out unless more events arrive; outcome: escalated, duration: 4m0s, user messages: 1; missed handover (no human agent accepted the request)", joinLines(explainer.End()))
 	counts, _ := explainer.Summary()
 	require.Equal(t, []string{"shop web: 1 user-started chat, 1 abandoned; 1 user, 0 fallbacks, 0 handover requests (0 accepted), 0 ratings; idle timeout 30m", "shop whatsapp: 1 user-started chat, 1 escalated; 1 user, 0 fallbacks, 1 handover request (0 accepted), 0 ratings; idle timeout 1d"}, counts)

@@ -137,7 +137,7 @@ func (s *channelStats) addEvent(f *session.Fact) {
 			s.maxScore = max(s.maxScore, f.Score)
 		}
 	}
-	if f.IsFirstAnswer {
+	if f.IsFirstAnswer || f.IsStaleAnswer {
 		s.replies++
 	}
 	if f.NewFallback {

@@ -33,6 +33,8 @@ type File struct {
 	Quiet bool         // keeps Open from printing anything
 	// TestsMapping applies the mapping to a JSON file even if it yields no event, so that the caller can show why.
 	TestsMapping bool
+	// IsLive keeps the order of a dump, because merging would wait for the end of the input.
+	IsLive bool
 
 	cfg     config.Config
 	options chatlog.Options
@@ -148,7 +150,7 @@ func (f *File) readChatLog(ctx context.Context, in io.Reader) error {
 // Content returns the events or traces of an open file, for a caller that reads them instead of calling Apply.
 func (f *File) Content(ctx context.Context) io.Reader {
 	content := f.unread
-	if !f.isDump {
+	if !f.isDump || f.IsLive {
 		return content
 	}
 	merged, w := io.Pipe()
