@@ -55,7 +55,7 @@ func TestQueriesAreShort(t *testing.T) {
 			return
 		}
 		if strings.HasSuffix(*q.LegendFormat, peakLine) { // these queries have four counters
-			require.LessOrEqual(t, len(q.Expr), 2*400, where)
+			require.LessOrEqual(t, len(q.Expr), 2*400+perSenderFilter*strings.Count(q.Expr, "proactive"), where)
 			return
 		}
 		if strings.Contains(q.Expr, promql.End) && strings.Contains(q.Expr, "kpi=") { // these queries also look for an incident

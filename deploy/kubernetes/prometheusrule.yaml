@@ -295,11 +295,7 @@ spec:
         - alert: BotSilent
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) >= 5
-            and (
-              sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 1
-              or sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[1d]))
-              - sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[1d])) >= 5
-            )
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 1
             and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) == 0
             and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[7d])) > 0
             unless sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count[1d]))
@@ -2079,7 +2075,7 @@ spec:
         # Bot messages.
         - record: job_bot_channel:bot_messages_bot:increase1h
           expr: sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h]))
-        # Fallback rate.
+        # Fallbacks as a share of all bot messages. Unlike the fallback rate, it includes proactive messages.
         - record: job_bot_channel:bot_fallbacks_per_messages_bot:ratio1h
           expr: job_bot_channel:bot_fallbacks:increase1h / (job_bot_channel:bot_messages_bot:increase1h > 0)
         - record: job_bot_channel:bot_fallbacks:increase6h

@@ -82,6 +82,10 @@ func TestAnonymousChatsCountAsIfTheyNamedTheirUsers(t *testing.T) {
 		"a login after midnight": {
 			[]string{"0s message.user user=ada chat=1", "14h55m chat.started as=ada", "10m message.user user=ada"}, 2, 1, 1,
 		},
+		"a visitor says thanks after the end": {[]string{"0s message.user as=7", "1s message.bot", "1m chat.ended", "1m message.user"}, 1, 1, 0},
+		"a visitor asks again after the end, and logs in": {
+			[]string{"0s message.user as=ada", "1s message.bot", "1m chat.ended", "1m message.user", "1s message.bot", "1m message.user user=ada"}, 2, 1, 1,
+		},
 		"a visitor comes back and logs in": {
 			[]string{"0s message.user as=ada", "1m chat.ended", "10m message.user", "1m message.user user=ada"}, 2, 1, 1,
 		},

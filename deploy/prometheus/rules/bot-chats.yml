@@ -65,11 +65,7 @@ groups:
       - alert: BotSilent
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) >= 5
-          and (
-            sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 1
-            or sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[1d]))
-            - sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[1d])) >= 5
-          )
+          and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 1
           and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) == 0
           and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[7d])) > 0
           unless sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count[1d]))

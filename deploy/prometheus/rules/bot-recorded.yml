@@ -355,7 +355,7 @@ groups:
       # Bot messages.
       - record: job_bot_channel:bot_messages_bot:increase1h
         expr: sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h]))
-      # Fallback rate.
+      # Fallbacks as a share of all bot messages. Unlike the fallback rate, it includes proactive messages.
       - record: job_bot_channel:bot_fallbacks_per_messages_bot:ratio1h
         expr: job_bot_channel:bot_fallbacks:increase1h / (job_bot_channel:bot_messages_bot:increase1h > 0)
       - record: job_bot_channel:bot_fallbacks:increase6h
