@@ -39,7 +39,7 @@ const (
 	KeepsChatOpen                  // the event keeps the chat open, unless the channel counts only user activity
 	SeesUser                       // the event counts its user as active in the user metrics
 	Standalone                     // the event affects neither chats nor users, and needs no chat ID
-	FollowsUp                      // help desks and survey tools send the event, also for chats that never reached a bot
+	FollowsUp                      // help desks and survey tools send the event, even for chats that never reached a bot
 
 	opens  = OpensChat | KeepsChatOpen
 	byUser = UserActs | SeesUser | opens

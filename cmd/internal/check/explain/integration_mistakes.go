@@ -315,7 +315,7 @@ var checks = []func(*channelStats) string{
 	},
 }
 
-// endsTooEarly reports whether chat.ended overtakes more than an occasional message.
+// endsTooEarly reports whether more than an occasional message arrives after chat.ended, although it is older.
 func (s *channelStats) endsTooEarly() bool { return 10*s.afterEnd > s.userMessages+s.botMessages }
 
 // minHandovers is how many handovers are needed to judge their topics.
