@@ -113,11 +113,20 @@ type Cause struct {
 	ExpectedCases int
 	RuledOut      []chats.Dimension // set only if Values is nil; see sample.ruledOut
 	Chats         []string          // IDs of example chats with a failure, from different users
+	ByTime        bool              // the first value is a release, and the only evidence for it is its time
 	// Separate is set if the cause was found by searching one channel alone. That answer has its own period and kind of failure.
 	Separate *Answer
 
 	found    candidate
 	channels []string // see sample.explainedChannels
+}
+
+// qualifier returns the words that follow the name of a cause.
+func (c *Cause) qualifier() string {
+	if c.ByTime {
+		return " (released at about that time)"
+	}
+	return ""
 }
 
 // compare compares the period [from, until] with the time before it, and finds what the additional

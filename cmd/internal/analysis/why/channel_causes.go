@@ -22,6 +22,7 @@ func (s *sample) explainedChannels(c candidate, from int, isOnlyProblem bool) (n
 	}
 	matching, _ := s.count(from, len(s.cases), c.matches)
 	matchingBefore, _ := s.count(0, from, c.matches)
+	steps := s.findHandoverSteps(from)
 	for id, v := range s.values {
 		own := matching[id]
 		if v.Dimension != chats.Channel || own.bad == 0 {
@@ -32,7 +33,9 @@ func (s *sample) explainedChannels(c candidate, from int, isOnlyProblem bool) (n
 		before, allBefore := s.count(0, from, channel.matches)
 		rival := excessScore(1, allNow, allBefore, allNow, allBefore) + minLead
 		for n := range now {
-			rival = max(rival, excessScore(1, now[n], before[n], allNow, allBefore)-maxAttributeLead)
+			if !slices.Contains(steps, n) {
+				rival = max(rival, excessScore(1, now[n], before[n], allNow, allBefore)-maxAttributeLead)
+			}
 		}
 		fitsBest := excessScore(1, own, matchingBefore[id], allNow, allBefore) >= rival
 		isWorse := own.rate() > allBefore.rate() && differenceScore(own, allBefore) >= minGroupScore

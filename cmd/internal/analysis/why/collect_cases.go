@@ -37,6 +37,8 @@ type origin struct {
 	bot     uint32
 	segment uint32
 	sources [2]uint32 // see sources.observe
+
+	hasRequest bool // the chat has a handover request
 }
 
 // factorSet is shared by all cases that have the same attributes.
@@ -114,7 +116,10 @@ func New(question *Question, cfg collectors.Config) (*Cases, *collectors.Set) {
 // add adds the cases of a record.
 func (c *Cases) add(record *chats.Record, until time.Time) {
 	q := c.question
-	from := &origin{record.ID, record.User, record.Values[0], record.SegmentOfEvents, c.sources.observe(c.Reader, record)}
+	from := &origin{
+		ID: record.ID, User: record.User, bot: record.Values[0], segment: record.SegmentOfEvents,
+		sources: c.sources.observe(c.Reader, record), hasRequest: record.RequestedAt != 0,
+	}
 	if q.measure.PerChat.Denominator.OfEnd != nil {
 		from.segment = record.Segment
 	}

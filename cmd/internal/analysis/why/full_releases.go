@@ -48,6 +48,7 @@ func (c *Cases) blameRelease(a *Answer, s *sample) {
 		})
 		if len(releases) == 1 {
 			cause.Values = slices.Insert(cause.Values, 0, releases[0].DimensionValue)
+			cause.ByTime = true
 			return
 		}
 	}

@@ -143,9 +143,33 @@ func (a accuracy) plus(want, got string) accuracy {
 	return a
 }
 
+// scoreBot adds the answers for the incidents of a bot to the scores of the given groups, and of the groups "all" and its KPI.
+func scoreBot(t *testing.T, b *troubledBot, scores map[string]accuracy, groups ...string) {
+	for _, o := range b.detect() {
+		cases := o.cases(t, 7)
+		got := cases.Summarize(o.Channel, o.Since, o.now).Name
+		listed := []string{""}
+		for _, cause := range cases.Explain(o.Since, o.now).Causes {
+			listed = append(listed, cases.publicName(cause.Values)+cause.qualifier())
+		}
+		assert.Contains(t, listed, got, "the command must list the cause of the notification")
+		for _, group := range append(groups, "all", "KPI "+b.kpi) {
+			scores[group] = scores[group].plus(o.want, got)
+		}
+		const short = "all, from one day of events"
+		scores[short] = scores[short].plus(o.want, o.cases(t, 1).Summarize(o.Channel, o.Since, o.now).Name)
+		if got == "" && o.want != "" || got != "" && (o.want == "" || !strings.Contains(got, o.want)) {
+			t.Logf("%q, %s on %s: want [%s], got [%s]", groups, b.kpi, o.Channel, o.want, got)
+		}
+	}
+}
+
 // scoreSeed adds the answers for one seed to the scores, and returns the number of simulated bots. Seed 0 is a small sample.
-func scoreSeed(t *testing.T, seed uint64, scores map[string]accuracy) int {
+func scoreSeed(t *testing.T, seed uint64, withSteps bool, scores map[string]accuracy) int {
 	plans, kpis, strengths := incidentPlans, slices.Sorted(maps.Keys(alertsByKPI)), []float64{0.2, 0.4}
+	if withSteps {
+		kpis = []string{"csat", "handover"}
+	}
 	if seed == 0 {
 		plans, kpis, strengths = plans[:4], []string{"handover"}, strengths[1:]
 	}
@@ -154,23 +178,14 @@ func scoreSeed(t *testing.T, seed uint64, scores map[string]accuracy) int {
 		for _, kpi := range kpis {
 			for _, strength := range strengths {
 				run++
-				for _, o := range plan.newBot(kpi, strength, rand.New(rand.NewPCG(seed, run))).detect() {
-					cases := o.cases(t, 7)
-					got := cases.Summarize(o.Channel, o.Since, o.now).Name
-					listed := []string{""}
-					for _, cause := range cases.Explain(o.Since, o.now).Causes {
-						listed = append(listed, cases.publicName(cause.Values))
-					}
-					assert.Contains(t, listed, got, "the command must list the cause of the notification")
-					for _, group := range []string{"all", fmt.Sprint("seed ", seed), "KPI " + kpi, "plan " + plan.name} {
-						scores[group] = scores[group].plus(o.want, got)
-					}
-					const short = "all, from one day of events"
-					scores[short] = scores[short].plus(o.want, o.cases(t, 1).Summarize(o.Channel, o.Since, o.now).Name)
-					if strings.TrimSuffix(got, ": timeout") != o.want {
-						t.Logf("%s, %s on %s: want [%s], got [%s]", plan.name, kpi, o.Channel, o.want, got)
-					}
+				b := plan.newBot(kpi, strength, rand.New(rand.NewPCG(seed, run)))
+				groups := []string{fmt.Sprint("seed ", seed), "plan " + plan.name}
+				if withSteps {
+					b.step = []string{"agent", "tool", "topic"}[(run+seed)%3]
+					b.declines = []float64{0, 0.1, 0.1, 0.3}[b.rng.IntN(4)]
+					groups = append(groups, "step "+b.step)
 				}
+				scoreBot(t, b, scores, groups...)
 			}
 		}
 	}
@@ -181,17 +196,25 @@ func scoreSeed(t *testing.T, seed uint64, scores map[string]accuracy) int {
 // The search was tuned on the seeds below 30.
 func TestIncidentsGetTheirCausesWhenTheyOpen(t *testing.T) {
 	testutil.Slow(t)
-	scores := map[string]accuracy{}
-	runs := 0
-	for seed := range strings.SplitSeq(os.Getenv("WHY_SEEDS"), ",") {
-		runs += scoreSeed(t, uint64(number(seed)), scores)
+	// The bots with steps have only the incidents of handovers and CSAT, and CSAT has few ratings to go by.
+	for name, c := range map[string]struct {
+		withSteps    bool
+		namedPercent int
+	}{"plain": {false, 80}, "handover steps": {true, 70}} {
+		t.Run(name, func(t *testing.T) {
+			scores := map[string]accuracy{}
+			runs := 0
+			for seed := range strings.SplitSeq(os.Getenv("WHY_SEEDS"), ",") {
+				runs += scoreSeed(t, uint64(number(seed)), c.withSteps, scores)
+			}
+			for _, group := range slices.Sorted(maps.Keys(scores)) {
+				s := scores[group]
+				t.Logf("%s: %d of %d causes named, %d of %d incidents with a wrong cause", group, s.named, s.causes, s.wrong, s.incidents)
+			}
+			all := scores["all"]
+			assert.GreaterOrEqual(t, 3*all.incidents, 2*runs, "most faults must open an incident")
+			assert.GreaterOrEqual(t, 100*all.named, c.namedPercent*all.causes)
+			assert.LessOrEqual(t, 100*all.wrong, 3*all.incidents)
+		})
 	}
-	for _, group := range slices.Sorted(maps.Keys(scores)) {
-		s := scores[group]
-		t.Logf("%s: %d of %d causes named, %d of %d incidents with a wrong cause", group, s.named, s.causes, s.wrong, s.incidents)
-	}
-	all := scores["all"]
-	assert.GreaterOrEqual(t, 3*all.incidents, 2*runs, "most faults must open an incident")
-	assert.GreaterOrEqual(t, 100*all.named, 80*all.causes)
-	assert.LessOrEqual(t, 100*all.wrong, 3*all.incidents)
 }

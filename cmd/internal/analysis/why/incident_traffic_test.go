@@ -30,6 +30,8 @@ type troubledBot struct {
 	onset    time.Time
 	releases []time.Time
 	silent   float64 // the share of the chats in which the user never writes
+	step     string  // the dimension of a step on the way to a human agent, or empty if there is none
+	declines float64 // the share of the users who take that step, but then want no handover
 
 	chats   int
 	pending []*event.Event
@@ -43,6 +45,13 @@ var (
 	botSegments = []string{"retail", "pro", "trial", "partner", "school", "staff"}
 	usualRates  = map[string]float64{"handover": 0.08, "csat": 0.14, "fallback": 0.05, "abandonment": 0.06, "negative_feedback": 0.15}
 )
+
+// stepEvents has the event of each kind of step on the way to a human agent.
+var stepEvents = map[string]event.Event{
+	"agent": {Kind: event.AgentTriggered, Agent: event.Agent{ID: "handover", Kind: event.KindAgent}},
+	"tool":  {Kind: event.ToolCalled, Tool: "transfer_to_human"},
+	"topic": {Kind: event.MessageUser, Input: event.InputText, Topic: "talk_to_human"},
+}
 
 func (b *troubledBot) chance(p float64) bool { return b.rng.Float64() < p }
 
@@ -147,14 +156,27 @@ func (b *troubledBot) addChat(at time.Time) {
 			send(5, event.Event{Kind: event.FeedbackGiven, Message: message, Rating: rating})
 		}
 	}
-	if fails("handover") {
+	wantsHuman := fails("handover")
+	isUnhappy := false
+	if b.step != "" {
+		// Users with a bad experience often ask for a human agent, and users who ask are harder to please.
+		isUnhappy = fails("csat")
+		wantsHuman = wantsHuman || isUnhappy && b.chance(0.3)
+		isUnhappy = isUnhappy || wantsHuman && b.chance(0.3)
+		if wantsHuman {
+			send(20, stepEvents[b.step])
+			send(1, event.Event{Kind: event.MessageBot, Message: id + "-offer", Agent: cmp.Or(stepEvents[b.step].Agent, agent)})
+			wantsHuman = !b.chance(b.declines)
+		}
+	}
+	if wantsHuman {
 		send(30, event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover})
 		send(60, event.Event{Kind: event.HandoverAccepted})
 	}
 	send(60, event.Event{Kind: event.ChatEnded})
 	if b.chance(0.25) {
 		score := 4 + b.pick(0.35)
-		if fails("csat") {
+		if isUnhappy || b.step == "" && fails("csat") {
 			score = 1 + b.pick(0.4, 0.35)
 		}
 		send(30, event.Event{Kind: event.CSATSubmitted, Score: uint8(score), Scale: 5})

@@ -268,7 +268,7 @@ func describeCause(question *Question, c *Cause, onlySegments bool) []string {
 	if c.Separate != nil {
 		question = c.Separate.Question
 	}
-	heading := "Likely cause: " + c.Values.String()
+	heading := "Likely cause: " + c.Values.String() + c.qualifier()
 	cases := "matching " + question.Cases
 	if c.Values == nil {
 		heading = describeRuledOut(c.RuledOut, onlySegments)

@@ -90,6 +90,7 @@ type causeJSON struct {
 	Before        shareJSON     `json:"before"`
 	ExpectedTotal *int          `json:"expected_total"` // set if the cause is a growth in traffic
 	ExampleChats  []exampleJSON `json:"example_chats"`
+	ByTime        bool          `json:"by_time,omitempty"`
 	// These fields are present only if the cause was found by searching one channel alone.
 	Description string     `json:"description,omitempty"`
 	Since       *time.Time `json:"since,omitempty"`
@@ -121,7 +122,7 @@ func (r *result) writeJSON(out io.Writer) error {
 	for i := range r.Causes {
 		c := &r.Causes[i]
 		cause := causeJSON{
-			Attributes: c.Values.Names(), Widespread: c.Values == nil,
+			Attributes: c.Values.Names(), Widespread: c.Values == nil, ByTime: c.ByTime,
 			Current: newShareJSON(c.Share), Before: newShareJSON(c.Before), ExampleChats: r.examplesJSON(c.Chats),
 		}
 		if own := c.Separate; own != nil {

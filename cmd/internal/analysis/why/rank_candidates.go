@@ -87,10 +87,11 @@ func (s *sample) canBeCause(n int, now, before, allNow, allBefore tally) bool {
 type totals struct {
 	now, before tally
 	rise        float64 // evidence that failures rose overall, by any amount
+	steps       []int   // see findHandoverSteps
 }
 
 func newTotals(now, before tally) totals {
-	return totals{now, before, excessScore(1, now, before, now, before)}
+	return totals{now: now, before: before, rise: excessScore(1, now, before, now, before)}
 }
 
 // score returns the evidence that all traffic got clearly worse.
@@ -103,7 +104,7 @@ func (t totals) score() float64 {
 
 // canBlameTraffic reports whether the attribute with ID n may be named for having more traffic.
 func (s *sample) canBlameTraffic(n int, all totals) bool {
-	if s.byRelease && isRelease(s.values[n]) {
+	if s.byRelease && isRelease(s.values[n]) || slices.Contains(all.steps, n) {
 		return false
 	}
 	if s.values[n].Dimension == chats.Segment {
@@ -119,7 +120,8 @@ func (s *sample) attributeScore(n int, now, before tally, all totals) (score flo
 	if s.canBlameTraffic(n, all) {
 		score = excessScore(minOddsRatio, now, before, all.now, all.before)
 	}
-	if s.values[n].Dimension == chats.Segment && before.all >= minCases {
+	hasOwnPast := s.values[n].Dimension == chats.Segment || slices.Contains(all.steps, n)
+	if hasOwnPast && before.all >= minCases {
 		score = max(score, excessScore(minOddsRatio, now, before, now, before))
 	}
 	return score
@@ -131,6 +133,7 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 	now, allNow := s.count(from, len(s.cases), keep)
 	before, allBefore := s.count(0, from, keep)
 	all := newTotals(allNow, allBefore)
+	all.steps = s.findHandoverSteps(from)
 	overall := candidate{score: all.score()}
 	var singles []candidate
 	tried := 1
@@ -171,12 +174,18 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 	}
 	for _, c := range singles[:min(len(singles), maxPaired)] {
 		first := int(c.factors[0])
+		if slices.Contains(all.steps, first) { // a pair is scored by its traffic too
+			continue
+		}
 		pair, both := s.countPairs(from, len(s.cases), keep, c)
 		pairBefore, bothBefore := s.countPairs(0, from, keep, c)
 		for n := range pair {
 			addsNothing := pair[n].all >= nearly*both.all && pairBefore[n].all >= nearly*bothBefore.all // such as the only bot
 			isCurrentRelease := isRelease(s.values[n]) && now[n].all >= nearly*allNow.all
-			if addsNothing || isCurrentRelease || pair[n].all < minCases || !s.canBlameTraffic(n, all) || slices.Contains(s.universal, n) {
+			if addsNothing || isCurrentRelease || pair[n].all < minCases {
+				continue
+			}
+			if !s.canBlameTraffic(n, all) || !s.canBeCause(n, now[n], before[n], allNow, allBefore) {
 				continue
 			}
 			score := excessScore(minOddsRatio, pair[n], pairBefore[n], allNow, allBefore)

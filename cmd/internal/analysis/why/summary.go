@@ -39,14 +39,19 @@ func (c *Cases) Summarize(channel string, since, until time.Time) incident.Cause
 	if !cause.Values.isSpecific() {
 		cause.Values = nil
 	}
-	return incident.Cause{Name: c.publicName(cause.Values), Evidence: cmp.Or(cause.Separate, &a).evidenceFor(cause)}
+	return incident.Cause{Name: c.publicName(cause.Values) + cause.qualifier(), Evidence: cmp.Or(cause.Separate, &a).evidenceFor(cause)}
 }
 
 // evidenceFor returns the figures of a cause, for a reader who does not see the rest of the answer.
 func (a *Answer) evidenceFor(c *Cause) string {
 	hasHealthyPast := c.Before.All > 0 && c.clearlyWorseThan(c.Before)
-	if hasHealthyPast || c.Values == nil || a.Before.All == 0 {
-		return strings.TrimSpace(describeCause(a.Question, c, false)[1])
+	isVersionOrError := func(v chats.DimensionValue) bool { return v.Dimension == chats.Version || v.Error != "" }
+	if hasHealthyPast || !slices.ContainsFunc(c.Values, isVersionOrError) || a.Before.All == 0 {
+		sentences := describeCause(a.Question, c, false)[1:]
+		for i := range sentences {
+			sentences[i] = strings.TrimSpace(sentences[i])
+		}
+		return strings.Join(sentences, " ")
 	}
 	// The earlier cases of a new version or error can already be part of the problem, so they would make it look harmless.
 	rate := a.Question.Describe(c.Percent(), countCases(c.All, "matching "+a.Question.Cases))
@@ -108,6 +113,13 @@ func (c *Cases) hasManyUsers(v chats.DimensionValue) bool {
 	return len(users) == minUsers
 }
 
+var (
+	// identifier matches a name such as mcp__crm__orders.lookup, whose punctuation starts no markup because it is inside a word.
+	identifier = regexp.MustCompile(`^[\pL\pN]+((_+|-+|[.:])[\pL\pN]+)*$`)
+	// address matches the identifiers that most likely are links.
+	address = regexp.MustCompile(`(?i)^(www\.|(https?|mailto|tel):)|\.(com|net|org|io)(:|$)`)
+)
+
 // inertName shortens a name, and replaces the characters that can start a mention, a link or formatting with characters that look
 // similar. Escaping would not work, because the same text goes to Slack, Teams and email.
 func inertName(name string) string {
@@ -115,6 +127,9 @@ func inertName(name string) string {
 	text := []rune(printable(name))
 	if len(text) > maxNameLength {
 		text = append(text[:maxNameLength-1], '…')
+	}
+	if identifier.MatchString(name) && !address.MatchString(name) { // people copy such a name to search their logs
+		return string(text)
 	}
 	is := func(i int, classes ...*unicode.RangeTable) bool {
 		return i >= 0 && i < len(text) && unicode.In(text[i], classes...)

@@ -19,6 +19,7 @@ import (
 func TestSummaryNamesOnlyWhatIsSafeAndLikely(t *testing.T) {
 	const healthy = "0-10 300 ask reply\n"
 	const released = "0-8 200 version=1 ask reply\n8-10 25 version=2 ask reply\n8-10 25 version=2 ask fallback"
+	const byTime = " (released at about that time)"
 	long := strings.Repeat("ü", 70)
 	for name, c := range map[string]struct{ flags, traffic, want string }{
 		"common error":  {"", healthy + "8-10 20 ask tool:orders:timeout fallback", `tool "orders": timeout`},
@@ -28,12 +29,12 @@ func TestSummaryNamesOnlyWhatIsSafeAndLikely(t *testing.T) {
 		"long names":    {"", healthy + "8-10 20 topic=" + long + " ask tool:" + long + " fallback", `tool "` + strings.Repeat("ü", 59) + `…"`},
 		"six failures":  {"", healthy + "8-10 6 topic=a ask fallback", `topic "a"`},
 		"older canary":  {"", healthy + "7.8-10 66 version=2 ask fallback", `version "2"`},
-		"full release":  {"", released, `version "2"`},
-		"new model":     {"", strings.NewReplacer("version=1 ask", "ask llm:a", "version=2 ask", "ask llm:b").Replace(released), `model "b"`},
-		"sampled":       {" --read=0-3,6-10", released, `version "2"`},
+		"full release":  {"", released, `version "2"` + byTime},
+		"new model":     {"", strings.NewReplacer("version=1 ask", "ask llm:a", "version=2 ask", "ask llm:b").Replace(released), `model "b"` + byTime},
+		"sampled":       {" --read=0-3,6-10", released, `version "2"` + byTime},
 		"unread hours":  {" --read=0-3,8-10", released, ""},
 		"older release": {"", "0-7 200 version=1 ask reply\n7-10 90 version=2 ask reply\n8-10 40 version=2 ask fallback", ""},
-		"release event": {"", healthy + "8-8.1 3 custom:release\n8-10 40 ask fallback", `release "` + hour("8").Format(timeLayout) + `"`},
+		"release event": {"", healthy + "8-8.1 3 custom:release\n8-10 40 ask fallback", `release "` + hour("8").Format(timeLayout) + `"` + byTime},
 		"another bot":   {"", healthy + "8-9 1 bot=bank custom:release\n8-10 40 ask fallback", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -54,6 +55,18 @@ func TestEvidenceDoesNotCompareACauseWithItsOwnFailures(t *testing.T) {
 		cases, _ := explainExample(t, healthy+traffic)
 		assert.Contains(t, cases.Summarize("web", hour("8"), hour("10")).Evidence, want)
 	}
+}
+
+func TestEvidenceOfASurgeComparesLikeWithLike(t *testing.T) {
+	cases, _ := explainExample(t, `Fallback rate --from=8
+0-10 300 topic=a ask reply
+0-8 20 topic=b ask fallback
+0-8 20 topic=b ask reply
+8-10 50 topic=b ask fallback
+8-10 50 topic=b ask reply`)
+	assert.Equal(t, "50% of 100 matching bot messages were fallbacks, compared with 50% before. "+
+		"The rate is not much higher, but the number of matching bot messages rose from the usual 23 to 100.",
+		cases.Summarize("web", hour("8"), hour("10")).Evidence)
 }
 
 func TestWhatEveryChatHasIsNoCause(t *testing.T) {
@@ -121,7 +134,8 @@ func TestReleaseIsNamedAlthoughSomeChatsHaveTheOldVersion(t *testing.T) {
 8-10 %d version=1 ask reply
 8-10 20 version=2 ask reply
 8-10 25 version=2 ask fallback`, old))
-		assert.Equal(t, `version "2"`, cases.Summarize("web", hour("8"), hour("10")).Name, old)
+		name := cases.Summarize("web", hour("8"), hour("10")).Name
+		assert.Equal(t, `version "2"`, strings.TrimSuffix(name, " (released at about that time)"), old)
 	}
 }
 
@@ -141,13 +155,19 @@ func TestAToolIsListedOnce(t *testing.T) {
 }
 
 func TestNamesAreInertInMarkdown(t *testing.T) {
-	for _, name := range []string{"order_status", "gpt-4.1", "crm/lookup", "Müller", "llama3:8b", "Returns (EU)", "返品"} {
+	for _, name := range []string{"order_status", "gpt-4.1", "crm/lookup", "Müller", "llama3:8b", "Returns (EU)", "返品",
+		"mcp__crm__orders.lookup", "anthropic.claude-3-haiku-v1:0", "faq.opening_hours", "billing:refund"} {
 		assert.Equal(t, name, inertName(name))
 	}
 	for name, want := range map[string]string{
 		"<!channel> @here":           "＜!channel＞ ＠here",
 		"[a](https://b.example)":     "［a］(https：//b․example)",
 		"*a* _b_ ~c~ `d` :e: &lt;\"": "＊a＊ ＿b＿ ～c～ ｀d｀ ：e： ＆lt;＂",
+		"_a_":                        "＿a＿",
+		":smile:":                    "：smile：",
+		"www.b.example":              "www.b․example",
+		"b.com":                      "b․com",
+		"mailto:b":                   "mailto：b",
 		"a\n\xff\u202e":              "a\ufffd\ufffd\ufffd",
 	} {
 		assert.Equal(t, want, inertName(name))

@@ -1,0 +1,45 @@
+package why
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestTheWayToAHumanIsNoCause(t *testing.T) {
+	// One in four users who are offered a human agent declines.
+	const usual = `
+0-10 400 topic=a ask reply csat:5
+0-8 240 topic=b ask reply csat:5
+0-10 15 topic=a ask tool:transfer reply handover csat:2
+0-10 15 topic=b ask tool:transfer reply handover csat:5
+0-10 10 topic=a ask tool:transfer reply csat:5
+`
+	const everywhere = `8-10 60 topic=b ask reply csat:5
+8-10 30 topic=a ask tool:transfer reply handover csat:2
+8-10 20 topic=b ask tool:transfer reply handover csat:2
+8-10 10 topic=a ask tool:transfer reply csat:2`
+	for name, c := range map[string]struct{ kpi, traffic, want string }{
+		"more handovers everywhere": {"Chat handover rate", everywhere, ""},
+		"worse ratings everywhere":  {"CSAT score", everywhere, ""},
+		"a broken topic": {"Chat handover rate", `8-10 45 topic=b ask tool:transfer reply handover
+8-10 15 topic=b ask tool:transfer reply`, `topic "b"`},
+		"the step fails": {"Fallback rate", `8-10 60 topic=b ask reply
+0-8 80 topic=a ask tool:ticket reply handover
+8-10 20 topic=a ask tool:ticket fallback`, `tool "ticket"`},
+		"a surge of complaints": {"CSAT score", `8-10 60 topic=b ask reply csat:5
+0-8 30 topic=complaint ask reply csat:1
+0-8 10 topic=complaint ask reply handover csat:5
+8-10 60 topic=complaint ask reply csat:1
+8-10 20 topic=complaint ask reply handover csat:5`, `topic "complaint"`},
+		"a hard topic breaks": {"Chat handover rate", `8-10 60 topic=b ask reply
+0-8 240 topic=cancel ask reply handover
+0-8 160 topic=cancel ask reply
+8-10 100 topic=cancel ask reply handover`, `topic "cancel"`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cases, _ := explainExample(t, c.kpi+" --from=8"+usual+c.traffic)
+			assert.Equal(t, c.want, cases.Summarize("web", hour("8"), hour("10")).Name)
+		})
+	}
+}
