@@ -82,3 +82,22 @@ func (in *incident) hasResumed(latest *evidence, cluster float64) bool {
 	isUsual := r.span > maxIdle
 	return returned > resumeLimit*cluster || isUsual
 }
+
+// withoutSurge returns how many of the latest observations lie within a generous limit for their hour. A broadcast brings many short
+// chats without ratings or LLM calls, but these events are missing only if there are also fewer than on other days.
+func (s *Subject) withoutSurge(latest uint32) uint32 {
+	const factor, spare = 2, 10
+	p := s.profile
+	hour := minuteOf(s.last) / minutesPerHour
+	usual := make([]float64, 0, 3)
+	for _, ago := range [...]int64{hoursPerDay, 2 * hoursPerDay, hoursPerWeek} {
+		if hour-ago >= p.firstHour() {
+			usual = append(usual, float64(p.at(hour-ago).count))
+		}
+	}
+	if len(usual) == 0 {
+		return latest
+	}
+	surplus := float64(p.at(hour).count) - (factor*lowMedian(usual) + spare)
+	return latest - uint32(min(max(surplus, 0), float64(latest)))
+}

@@ -59,7 +59,29 @@ func (s *Subject) hasExpectedBacklog(minute int64) bool {
 			return true
 		}
 		hasJustOpened := minute < opened*minutesPerHour+minMinutes
-		if (hasJustOpened || isCatchingUp) && s.isExcused(opened-1) {
+		mayHaveBacklog := isCatchingUp || hasJustOpened && !s.fallsBehind(opened, hour)
+		if mayHaveBacklog && s.isExcused(opened-1) {
+			return true
+		}
+	}
+	return false
+}
+
+// fallsBehind reports whether the desk has accepted clearly less than its usual share of the requests at some time since it opened.
+// Its queue has then grown, so no backlog explains the waits. The usual share is below 1 if the desk opens at half past.
+func (s *Subject) fallsBehind(opened, now int64) bool {
+	const standardErrors, minVariance = 3, 0.02
+	if s.detectors[0].incident.wasOpenSince((opened - 1) * minutesPerHour) { // an outage can end at any minute
+		return false
+	}
+	p := s.profile
+	var missing, chance float64
+	for hour := opened; hour <= now; hour++ {
+		t := p.at(hour)
+		usual := min(p.currentForecast().hours[hour%hoursPerDay].value, 1)
+		missing += usual*float64(t.count) - float64(t.sum)
+		chance += max(usual*(1-usual), minVariance) * float64(t.count)
+		if missing > 1+standardErrors*math.Sqrt(chance) {
 			return true
 		}
 	}

@@ -37,6 +37,9 @@ func TestLongWaitsAreExpectedOnlyAfterTheUsualClosure(t *testing.T) {
 	}{
 		"at night":                   {3, nil, false},
 		"just after opening":         {9, nil, false},
+		"slow in the first hour":     {8, map[int]uint32{8: 11}, true},
+		"faster in the second hour":  {9, map[int]uint32{8: 11, 9: 25}, true},
+		"slow in the second hour":    {9, map[int]uint32{9: 8}, true},
 		"two hours after opening":    {10, nil, true},
 		"catching up":                {13, inHours(8, 18, 40), false},
 		"catching up for six hours":  {14, inHours(8, 18, 40), true},

@@ -138,6 +138,9 @@ func (s *Subject) judge() (opened bool) {
 	if s.judged == 0 && s.IsLearning() { // the first observation of a new subject does not stand for a whole day
 		s.judged = minute - 1
 	}
+	if s.spec.Presence && !s.spec.Queue {
+		observed.count = s.withoutSurge(observed.count)
+	}
 	latest := s.spec.Scale.compare(observed, &usual)
 	latest.since = minute
 	latest.span = float64(min(max(minute-s.judged, 1), minutesPerDay))
