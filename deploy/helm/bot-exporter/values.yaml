@@ -313,11 +313,12 @@ podMonitor:
   # no data.
   metricRelabelings: []
 prometheusRule:
-  # -- Create a PrometheusRule with the recording rules and alerts, using the default thresholds. To change thresholds,
-  # leave this disabled and generate your own rules with bot-dashboards; see deploy/prometheus/README.md. The rules
-  # deduplicate replicas. If you use neither of the monitors above, see "Use your own scrape configuration" in the
-  # chart's README.
+  # -- Create a PrometheusRule with the recording rules and alerts. The rules deduplicate replicas. If you use neither
+  # of the monitors above, see "Use your own scrape configuration" in the chart's README.
   enabled: false
+  # -- Generated rules that replace the default rules. Set this with --set-file; see "Change thresholds" in the chart's
+  # README.
+  file: ""
   # -- Include the recording rules that no alert or dashboard uses. Set this to false unless your own queries use them.
   optionalRecordingRules: true
   # -- External URL of Grafana, such as https://grafana.example.com. Alerts use it to link to dashboards. If empty, the

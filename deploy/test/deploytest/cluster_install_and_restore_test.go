@@ -55,7 +55,7 @@ func newInstallation(t *testing.T) *installation {
 func (i *installation) paste(commands string) string {
 	i.t.Helper()
 	cmd := exec.Command("bash", "-euo", "pipefail")
-	cmd.Dir, cmd.Stdin = i.dir, strings.NewReader(strings.NewReplacer("REGISTRY", "localhost", "TAG", "local").Replace(commands))
+	cmd.Dir, cmd.Stdin = i.dir, strings.NewReader(strings.NewReplacer("REGISTRY", "localhost", "TAG", "local", "=ZONE", "=UTC").Replace(commands))
 	cmd.Env = append(os.Environ(), "PATH="+filepath.Dir(proctest.Tool(i.t, "HELM"))+":"+os.Getenv("PATH"))
 	return proctest.Run(i.t, cmd)
 }

@@ -39,6 +39,9 @@ persistence.size is {{ $size }}, which means {{ $size }} bytes. If the volume is
 {{- end }}
 
 {{- with $v.prometheusRule }}
+{{- if and .file (not .enabled) }}
+prometheusRule.file has no effect, because prometheusRule.enabled is false.
+{{- end }}
 {{- if and .enabled (regexMatch "[?#]" (.grafanaUrl | default "")) }}{{/* The query may contain a token, so it is not shown. */}}
 prometheusRule.grafanaUrl has a query or fragment, which can break the dashboard links in alerts. Remove the ? or # and everything after it.
 {{- end }}

@@ -1,16 +1,25 @@
 {{- with .Values.prometheusRule }}
 {{- if .enabled }}
-{{- $manifest := $.Files.Get "files/prometheusrule-replicas.yaml" }}
+{{- $manifest := .file | default ($.Files.Get "files/prometheusrule-replicas.yaml") }}
+{{- if not (and (regexMatch "(?m)^kind: PrometheusRule" $manifest) (regexMatch "(?m)^spec:" $manifest)) }}
+{{- fail "prometheusRule.file is not a PrometheusRule; use --set-file with the file kubernetes/prometheusrule.yaml from bot-dashboards generate" }}
+{{- end }}
+{{- if regexMatch "(?m)^---" (trimPrefix "---" $manifest) }}
+{{- fail "prometheusRule.file has several objects; generate it with optional_recording_rules: false, or apply it with kubectl instead" }}
+{{- end }}
+{{- if not (regexMatch `max without \([^)]*instance[^)]*\) \((increase|delta)\(` $manifest) }}
+{{- fail "prometheusRule.file would add up replicas; set rules.replica_labels to [instance] in dashboards.yml, and generate the file again" }}
+{{- end }}
 {{- $manifest = include "bot-exporter.sumAcrossRestarts" (dict "context" $ "text" $manifest "quote" `"`) }}
 {{- $manifest = replace "http://localhost:3000/" (printf "%s/" (.grafanaUrl | default "http://localhost:3000" | trimSuffix "/")) $manifest }}
 {{- $spec := index (regexSplit "(?m)^spec:" $manifest 2) 1 }}
 {{- /* The optional groups are at the end of the file, and bot-totals is the first of them. They get their own object, because
 "kubectl apply" fails for objects larger than 256 KiB. */}}
 {{- $firstOptional := regexFind `(?m)^ +- name: bot-totals\.rules` $spec }}
-{{- $parts := regexSplit (regexQuoteMeta $firstOptional) $spec 2 }}
+{{- $parts := regexSplit `(?m)^ +- name: bot-totals\.rules` $spec 2 }}
 {{- $specBySuffix := dict "" (first $parts) }}
 {{- /* Only an explicit false omits the rules, because the value is missing if "helm upgrade --reuse-values" starts from an older chart. */}}
-{{- if ne (toString .optionalRecordingRules) "false" }}
+{{- if and $firstOptional (ne (toString .optionalRecordingRules) "false") }}
 {{- $_ := set $specBySuffix "-recorded" (printf "\n  groups:\n%s%s" $firstOptional (last $parts)) }}
 {{- end }}
 {{- range $suffix, $spec := $specBySuffix }}
