@@ -31,7 +31,7 @@ route:
     - receiver: assistant
       matchers: ['severity!="critical"']
       repeat_interval: 24h
-      routes:
+      routes: &warnings   # a route for one bot can reuse them; see deploy/prometheus/README.md
         - matchers: ['alertname="BotSegmentUnhealthy"']
           # A problem that affects many segments takes even longer to show in all of them.
           group_wait: 5m
