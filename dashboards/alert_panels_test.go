@@ -112,7 +112,7 @@ func TestSmoothingMenuHasTheWindowOfEveryLink(t *testing.T) {
 	for _, d := range allDashboards(t) {
 		for _, v := range d.Classic.Templating.List {
 			for _, view := range views {
-				if v.Name == variableName(smoothing) && view.Window > 0 {
+				if v.Name == "smoothing" && view.Window > 0 {
 					assert.Contains(t, strings.Split(*v.Query.String, ","), view.Window.String(), d.UID)
 				}
 			}

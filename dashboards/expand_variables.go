@@ -89,6 +89,7 @@ func (v View) Fill(expr string) string {
 	expr = strings.NewReplacer(append(ends,
 		promql.RangeSeconds, fmt.Sprint(int64(v.Range/time.Second)), string(promql.Range), seconds(v.Range),
 		string(userWindow), "7d", string(compareOffset), seconds(compare),
+		string(autoSmoothing.variable), seconds(autoSmoothing.in(v.Range)),
 		string(wholeDays), seconds(autoDays.in(v.Range)), string(peakWindow), seconds(autoPeak.in(v.Range)),
 		string(promql.Interval), seconds(v.Step), string(smoothing), seconds(trailing), string(outageWindow), seconds(autoOutage.in(v.Range)),
 	)...).Replace(expr)

@@ -68,7 +68,7 @@ func requireLine(t *testing.T, chart *Panel, lines map[string][]float64, name st
 // A chart with a fixed window would skip most of a long time range.
 func TestChartsReadEveryStepInFull(t *testing.T) {
 	window := regexp.MustCompile(`\[([^\]:]+)[^\]]*\]( @)?`)
-	trailing := regexp.MustCompile(`\[\$(smoothing|days|peak|outage)`)
+	trailing := regexp.MustCompile(`\[\$(trailing|days|peak|outage)`)
 	charts := 0
 	for _, d := range allDashboards(t) {
 		for _, p := range d.Panels {
@@ -133,7 +133,7 @@ func TestRateChartShowsAnIncidentAtLowVolume(t *testing.T) {
 	chart := findPanel(t, allDashboards(t), "bot-chats", "Abandonment rate over time")
 
 	lines := chartLines(t, chart, h, day, time.Unix(0, 0).Add(day-time.Minute), ".*")
-	assert.InDelta(t, 2.0/3, requireLine(t, chart, lines, "rate ($smoothing)")[0], 0.01)
+	assert.InDelta(t, 2.0/3, requireLine(t, chart, lines, "rate ($trailing)")[0], 0.01)
 	assert.Positive(t, slices.Min(requireLine(t, chart, lines, "rate")), "the three chats of a calm window are too few for a rate")
 }
 

@@ -37,13 +37,13 @@ func minSampleOf(k collectors.KPI) int {
 }
 
 // Names of the series in a trend.
-const latestPoint, usualLine = "last $smoothing", "usual"
+const latestPoint, usualLine = "last $trailing", "usual"
 
 // nameWithWindow returns the name of a series over a trailing window, such as "rate (1h)".
 func nameWithWindow(name string, w promql.Window) string { return name + " (" + string(w) + ")" }
 
 // trailingNote is a sentence for the descriptions of trends.
-const trailingNote = "\n\nEach point covers the $smoothing before it (see \"Smoothing\")."
+const trailingNote = "\n\nEach point covers the $trailing before it (see \"Smoothing\")."
 
 // shortRange is the longest time range in which a trend over whole days also has a line for the window under "Smoothing".
 const shortRange = 12 * time.Hour
@@ -52,7 +52,7 @@ const shortRange = 12 * time.Hour
 var windowNotes = map[promql.Window]string{
 	smoothing: trailingNote,
 	wholeDays: "\n\nThe thick line covers the $days before each point. Escalated chats can close hours later than others, so a " +
-		"shorter window looks worse every night. In time ranges of up to 12 hours, a thin line covers $smoothing (see \"Smoothing\").",
+		"shorter window looks worse every night. In time ranges of up to 12 hours, a thin line covers $trailing (see \"Smoothing\").",
 }
 
 func minSampleNote(size int, k collectors.KPI) string {

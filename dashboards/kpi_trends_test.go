@@ -117,7 +117,7 @@ func TestShortRangeShowsEscalationsInTheChosenWindow(t *testing.T) {
 	assert.InDelta(t, 1, slices.Max(requireLine(t, chart, lines, "escalated")), 0.01)
 	chart = findPanel(t, allDashboards(t), overviewUID, containmentChart)
 	lines = linesInView(t, chart, h, v, ".*")
-	assert.InDelta(t, 0, slices.Min(requireLine(t, chart, lines, "rate ($smoothing)")), 0.01)
+	assert.InDelta(t, 0, slices.Min(requireLine(t, chart, lines, "rate ($trailing)")), 0.01)
 }
 
 func TestPeaksMarkOnlyTheHourThatIsMuchWorseThanItsDay(t *testing.T) {
@@ -184,7 +184,7 @@ func TestTrendShowsTheUsualValueOnceThereIsABaseline(t *testing.T) {
 	chart := findPanel(t, allDashboards(t), "bot-chats", abandonmentChart)
 	h, end := outageHistory(t, 8*day-time.Hour)
 	without := chartLines(t, chart, h, time.Hour, end, ".*")
-	assert.InDelta(t, 1.0/3, without["rate ($smoothing)"][0], 0.01)
+	assert.InDelta(t, 1.0/3, without["rate ($trailing)"][0], 0.01)
 	assert.Equal(t, []float64{0}, slices.Compact(without[comparedWith]))
 	assert.NotContains(t, without, usualLine)
 

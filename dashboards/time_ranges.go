@@ -1,8 +1,6 @@
 package dashboards
 
 import (
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
@@ -80,7 +78,7 @@ type autoWindow struct {
 
 var (
 	// autoSmoothing is three hours in a day, and a day in a week, where a shorter window would make each quiet night stand out.
-	autoSmoothing = autoWindow{smoothing, 3 * time.Hour, 6}
+	autoSmoothing = autoWindow{"$proportional", 3 * time.Hour, 6}
 	// autoDays is a day, or a week in a range of a year.
 	autoDays = autoWindow{wholeDays, day, maxPoints}
 	// autoPeak is two hours in ranges of up to a week, and about two steps of a trend in longer ranges.
@@ -100,40 +98,17 @@ func (w autoWindow) model() dashboard.VariableModel {
 		Type: dashboard.VariableTypeInterval, Name: name, Query: stringQuery("20m,1h,3h,8h,1d,3d,7d"),
 		Auto: new(true), AutoMin: new(rules.Duration(w.shortest).String()), AutoCount: &w.perRange,
 		Current: option("auto", "$__auto_interval_"+name), Refresh: new(dashboard.VariableRefreshOnTimeRangeChanged),
+		Hide: new(dashboard.VariableHideHideVariable),
 	}
 }
 
-// smoothingMenu lists the windows under "Smoothing". It includes the window of every alert's link, because Grafana before
-// 11.3 resets a value that is not in the menu at the first refresh.
-func (b *board) smoothingMenu() string {
-	views := rules.IncidentViews()
-	for _, a := range b.alertRules {
-		views = append(views, a.View())
-	}
-	windows := []rules.Duration{rules.Duration(3 * time.Hour), rules.Duration(3 * day), rules.Duration(7 * day)}
-	for _, view := range views {
-		if view.Window > 0 {
-			windows = append(windows, view.Window)
-		}
-	}
-	slices.Sort(windows)
-	var names []string
-	for _, w := range slices.Compact(windows) {
-		names = append(names, w.String())
-	}
-	return strings.Join(names, ",")
-}
-
-// addWindowVariables adds the variables for the trailing windows that the panels use. The links of alerts set "Smoothing".
+// addWindowVariables adds the variables for the trailing windows that the panels use.
 func (b *board) addWindowVariables() {
-	if v := autoSmoothing.model(); b.uses(v.Name) {
-		v.Label = new("Smoothing")
-		v.Query = stringQuery(b.smoothingMenu())
-		b.addVariable(v)
+	if b.uses(variableName(smoothing)) {
+		b.addSmoothingVariables()
 	}
 	for _, w := range []autoWindow{autoDays, autoPeak, autoOutage} {
 		if v := w.model(); b.uses(v.Name) {
-			v.Hide = new(dashboard.VariableHideHideVariable)
 			b.addVariable(v)
 		}
 	}

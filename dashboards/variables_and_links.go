@@ -18,7 +18,7 @@ import (
 const (
 	userWindow    promql.Window = "$window"
 	compareOffset promql.Window = "$offset"
-	smoothing     promql.Window = "$smoothing"
+	smoothing     promql.Window = "$trailing"
 	wholeDays     promql.Window = "$days"
 	peakWindow    promql.Window = "$peak"
 	outageWindow  promql.Window = "$outage"

@@ -1,6 +1,7 @@
 package promql
 
 import (
+	"fmt"
 	"strings"
 	"time"
 )
@@ -46,6 +47,11 @@ func (e Expr) Trailing() Expr {
 func (e Expr) InRangesUpTo(limit time.Duration) Expr {
 	length := Expr{text: "vector(" + RangeSeconds + ")", prec: precAtom}
 	return e.AndAny(length.Where("<=", limit.Seconds()))
+}
+
+// AtLeastPartOfRange raises a number of seconds to the length of the selected time range, divided by n.
+func (e Expr) AtLeastPartOfRange(n int) Expr {
+	return e.wrap("clamp_min(", fmt.Sprintf(", %s / %d)", RangeSeconds, n))
 }
 
 // ChangeInStep returns how much a counter grew in each step of a chart. Unlike [Selector.Increase],

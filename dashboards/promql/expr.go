@@ -223,7 +223,10 @@ func (e Expr) Mul(o Expr) Expr { return binary(e, "*", o, precMul) }
 func (e Expr) Div(o Expr) Expr { return binary(e, "/", o, precMul) }
 
 // Squared returns e ^ 2.
-func (e Expr) Squared() Expr { return binary(e, "^", Number(2), precPower) }
+func (e Expr) Squared() Expr { return e.Power(Number(2)) }
+
+// Power returns e ^ o.
+func (e Expr) Power(o Expr) Expr { return binary(e, "^", o, precPower) }
 
 // Per returns e / o, with no result if the divisor is 0. The divisor may have fewer labels than e,
 // for example when the cost per currency is divided by the number of chats.

@@ -5,6 +5,9 @@ import "cmp"
 // windowParameter sets the trailing window of a dashboard's trends, so that they show the value on which an alert fired.
 const windowParameter = "&var-smoothing="
 
+// IncidentVariable is the hidden dashboard variable in which the link of an incident names its KPI.
+const IncidentVariable = "incident"
+
 // minChartWindow is the shortest window in which trends find enough samples.
 const minChartWindow = 15 * minute
 

@@ -1,0 +1,88 @@
+package dashboards
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+	"github.com/bot-exporter/bot-exporter/dashboards/rules"
+)
+
+// The trailing window of trends is the choice under "Smoothing". For "auto", it grows with the time range, unless the link of an
+// alert has named an incident. The window then suits that incident: short for a sudden incident, and long for a slow one.
+
+// autoSmoothingValue is the value of the option "auto". Like autoCompare, it is a valid duration with an unusual spelling.
+const autoSmoothingValue = "3h0m"
+
+// addSmoothingVariables adds the menu "Smoothing", and the hidden variables that turn its choice into a window.
+func (b *board) addSmoothingVariables() {
+	b.addVariable(b.smoothingMenu())
+
+	kpis := []*dashboard.VariableOption{option("none", "none")}
+	for _, kpi := range collectors.IncidentStart.Label(collectors.BaselineKPI.Name).Values {
+		kpis = append(kpis, option(kpi, kpi))
+	}
+	b.addOptionalVariable(customVariable(rules.IncidentVariable, "Incident", "none", kpis...), false)
+
+	b.addVariable(autoSmoothing.model())
+	b.addVariable(b.trailingVariable())
+}
+
+// smoothingMenu includes the window of every alert's link, because Grafana before 11.3 resets a value that is not in the menu.
+func (b *board) smoothingMenu() dashboard.VariableModel {
+	views := rules.IncidentViews()
+	for _, a := range b.alertRules {
+		views = append(views, a.View())
+	}
+	windows := []rules.Duration{rules.Duration(3 * time.Hour), rules.Duration(3 * day), rules.Duration(7 * day)}
+	for _, view := range views {
+		if view.Window > 0 {
+			windows = append(windows, view.Window)
+		}
+	}
+	slices.Sort(windows)
+	choices := []*dashboard.VariableOption{option("auto", autoSmoothingValue)}
+	for _, w := range slices.Compact(windows) {
+		choices = append(choices, option(w.String(), w.String()))
+	}
+	return customVariable("smoothing", "Smoothing", autoSmoothingValue, choices...)
+}
+
+// trailingVariable returns the variable with the window that panels use.
+func (b *board) trailingVariable() dashboard.VariableModel {
+	incident, err := b.incidentWindow().PromQL()
+	b.errs = append(b.errs, err)
+	incident = strings.ReplaceAll(incident, "\n", " ") // Grafana recognizes query_result only in a single line
+	auto := fmt.Sprintf(`%s or on () label_replace(vector(0), "w", "%s", "", "")`, incident, autoSmoothing.variable)
+	// The result is like "1h;15m", which is the choice in the menu and the automatic window.
+	v := queryVariable(variableName(smoothing), `query_result(label_join(`+auto+`, "w", "$smoothing;", "none", "w"))`)
+	// Bookmarks from older releases have Grafana's own value for "auto", which starts with $__auto.
+	v.Regex = new(`/"(?:(?:` + autoSmoothingValue + `|.__auto[a-z_]*);)?(?<value>[^;"]+)/`)
+	v.Hide = new(dashboard.VariableHideHideVariable)
+	v.Current = option("3h", "3h")
+	v.SkipUrlSync = new(true)
+	return v
+}
+
+// incidentWindow returns a series whose label w is the window that [rules.IncidentViews] has for the age of the linked incident,
+// or of its recovery. An incident that is over keeps its last window.
+func (b *board) incidentWindow() promql.Expr {
+	timestamps := func(d *metric.Def) promql.Expr {
+		return b.of(d).Like(collectors.BaselineKPI, "$"+rules.IncidentVariable).Each().Where(">", 0)
+	}
+	age := promql.Time().Sub(timestamps(collectors.IncidentRecovery).Or(timestamps(collectors.IncidentStart)).Max())
+	age = age.Or(age.Over("last_over_time", promql.Range, b.trendResolution))
+	age = age.AtLeastPartOfRange(trendPoints / 2) // a shorter window would skip the data between two points
+
+	hours := age.Div(promql.Number(time.Hour.Seconds())).Func("clamp_min", 0.25)
+	hours = promql.Number(2).Power(hours.Func("log2").Func("floor")).Func("clamp_max", 24)
+
+	w := metric.Label{Name: "w"}
+	return hours.CountValues(w).ReplaceLabel(w, w, "([0-9]+)", "${1}h").ReplaceLabel(w, w, "0.25", "15m").ReplaceLabel(w, w, "0.5", "30m")
+}
