@@ -77,7 +77,7 @@ func inBrokenSegment(fallback float64) func(*chats) {
 
 // linkedIncidents has an incident for each alert that compares with usual values, by its name and module.
 func linkedIncidents() map[string]linkedIncident {
-	const dot, rateDot, badDay = "last $smoothing", "rate ($smoothing)", "ordinary bad day"
+	const dot, rateDot, badDay = "last $trailing", "rate ($trailing)", "ordinary bad day"
 	return map[string]linkedIncident{
 		"BotHandoverRateHigh handover":      {func(c *chats) { c.handover = 1 }, "rate", rateDot, badDay, false},
 		"BotHandoverFell handover":          {func(c *chats) { c.handover = 0 }, "rate", rateDot, "usual", true},
@@ -86,7 +86,7 @@ func linkedIncidents() map[string]linkedIncident {
 		"BotNegativeFeedbackHigh feedback":  {withDetails(0.05, 1, 0.01), "rate", rateDot, badDay, true},
 		"BotToolErrorsHigh tools":           {withDetails(0.05, 0.1, 1), "shop search", dot + ", shop search", "", false},
 		"BotModelErrorsHigh llm":            {func(c *chats) { c.llmError = 1 }, "shop openai gpt-5", dot + ", shop openai gpt-5", "usual, shop", false},
-		"BotCSATDropped satisfaction":       {func(c *chats) { c.csat = 1 }, "CSAT score", "CSAT score ($smoothing)", badDay, true},
+		"BotCSATDropped satisfaction":       {func(c *chats) { c.csat = 1 }, "CSAT score", "CSAT score ($trailing)", badDay, true},
 		"BotEvaluationScoreDropped quality": {func(c *chats) { c.score = 0.2 }, "tone", dot + ", tone", "", true},
 		"BotSegmentUnhealthy segments":      {inBrokenSegment(1), "abandoned", dot + ", abandoned", "usual, abandoned", false},
 		"BotTrafficStopped traffic":         {func(c *chats) { c.perHour /= 20 }, "web", "latest, web", "", true},
@@ -221,15 +221,17 @@ func openLink(t *testing.T, board dashboards.Dashboard, history promtest.History
 		page.from = time.UnixMilli(millis)
 	}
 	for _, v := range board.Classic.Templating.List {
-		switch value := link.Query().Get("var-" + v.Name); {
-		case value == "":
-		case v.Type == dashboard.VariableTypeInterval:
-			assert.Contains(t, strings.Split(*v.Query.String, ","), value, "Grafana resets a window that is not in the menu")
-			page.smoothing = duration(value)
-		default:
-			page.selected[v.Name] = value
+		value := link.Query().Get("var-" + v.Name)
+		if value == "" {
+			continue
 		}
+		if v.Type == dashboard.VariableTypeCustom {
+			assert.Contains(t, strings.Split(*v.Query.String, ","), value, "Grafana resets a value that is not in the menu")
+		}
+		page.selected[v.Name] = value
 	}
+	view := dashboards.View{Range: page.now.Sub(page.from), End: page.now}
+	page.smoothing = grafanatest.TrailingWindow(t, board, view, page.selected, page.history)
 	return page
 }
 

@@ -50,7 +50,7 @@ type Alert struct {
 	pending    *Duration // replaces the setting "for"
 
 	suggestsWhy bool   // the description ends with a "bot-exporter why" command
-	whyStart    string // starts the template block that finds that command's --from; see incidentAlert.whyStart
+	whyStart    string // template for that command's --from, if the rule has an incident
 	allChannels bool   // that command has no --channel
 }
 

@@ -2,11 +2,20 @@ package rules
 
 import "github.com/bot-exporter/bot-exporter/collectors/baseline"
 
-// missingEvents describes the problem for each baseline of events that can stop arriving.
-var missingEvents = map[string]string{
-	"acceptances": "hardly any handovers have been accepted",
-	"ratings":     "hardly any CSAT ratings have arrived",
-	"llm_calls":   "hardly any LLM calls have been reported",
+// missingEvents describes each baseline of events that can stop arriving. The impact says what users experience.
+var missingEvents = map[string]struct{ problem, impact string }{
+	"acceptances": {
+		"hardly any handovers have been accepted",
+		"Users who ask for a human agent are probably waiting in vain.",
+	},
+	"ratings": {
+		"hardly any CSAT ratings have arrived",
+		"Users can still chat, but they may not get the survey, or their ratings are lost.",
+	},
+	"llm_calls": {
+		"hardly any LLM calls have been reported",
+		"Users may be getting answers without the LLM. If the answers are normal, only its errors and costs go unreported.",
+	},
 }
 
 // eventsMissing adds the rules for BotEventsMissing, each to the module of its events.
@@ -16,8 +25,11 @@ func (sel selection) eventsMissing(Common) {
 			if !b.Presence {
 				continue
 			}
-			incident := incidentAlert{baseline: b, test: baseline.Collapse, prefix: botChannelPrefix, problem: missingEvents[b.Name]}
+			missing := missingEvents[b.Name]
+			incident := incidentAlert{baseline: b, test: baseline.Collapse, prefix: botChannelPrefix, problem: missing.problem}
 			a := incident.rule(sel, Alert{Meaning: "Events that usually follow the bot's chats have stopped."})
+			a.Expr = incident.unlessHoliday(sel, a.Expr)
+			a.Description = missing.impact
 			a.Suffix = m.Name
 			a.linkStart = "" // the start is only the time of the last event, so the link shows a day
 			a.pending = nil  // the events may be a few minutes late

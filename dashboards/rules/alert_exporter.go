@@ -52,9 +52,8 @@ func exporterAlerts() []alertSpec {
 			Dashboard: []metric.Label{}, // link without a job filter, because absent() returns no job label
 			Summary: "Prometheus cannot scrape any exporter{{ if index $labels \"job\" }} of job " +
 				"{{ index $labels \"job\" }}{{ end }}: KPIs are missing, and KPI alerts cannot fire.",
-			Description: "Prometheus is getting no metrics from any exporter{{ if index $labels \"job\" }} of job " +
-				"{{ index $labels \"job\" }}{{ end }}. The exporters may be down, restarting repeatedly or unreachable.",
-			Meaning: "Prometheus cannot scrape any exporter of a job, so KPIs are missing and KPI alerts cannot fire.",
+			Description: "Prometheus is getting no metrics from any exporter. They may be down, restarting repeatedly or unreachable.",
+			Meaning:     "Prometheus cannot scrape any exporter of a job, so KPIs are missing and KPI alerts cannot fire.",
 			Threshold: "none of a job's exporters could be scraped for most of the last 10m. Only jobs that had an exporter " +
 				"in the last {lookback} are checked. The alert also fires if Prometheus scraped no exporter at all in " +
 				"the last {lookback}",
@@ -65,7 +64,7 @@ func exporterAlerts() []alertSpec {
 		}, Alert{
 			Summary: "No exporter of " + jobText + " has been ready for {for:amount}: KPIs are missing or not " +
 				"updating.",
-			Description: "Every exporter of " + jobText + " is connecting to NATS, catching up with the stream, or " +
+			Description: "Every exporter is connecting to NATS, catching up with the stream, or " +
 				"unable to use the stream. New KPI alerts cannot fire until an exporter is ready.",
 			Meaning: "The exporters of a job are running, but none of them is ready. KPIs are missing or not updating.",
 			Threshold: "none of a job's exporters is ready. If the events are split into partitions, each partition is " +
@@ -82,8 +81,7 @@ func exporterAlerts() []alertSpec {
 			return affected.MulCopying(nil, partitions.Sub(ready).Where(">", 0), promql.Job)
 		}, Alert{
 			Summary: "Job {{ $labels.job }}: no exporter is ready for {{ $value }} of its partitions, so KPIs are too low.",
-			Description: "The events of job {{ $labels.job }} are split into partitions, and each partition has its own exporter. " +
-				"The affected partitions have had no ready exporter for {for:amount}. Their values stay frozen for an " +
+			Description: "The affected partitions have had no ready exporter for {for:amount}. Their values stay frozen for an " +
 				"hour, and are then missing from all KPIs.",
 			Meaning: "The events are split into partitions, and at least one partition has no ready exporter. KPIs are too " +
 				"low.",
@@ -102,7 +100,7 @@ func exporterAlerts() []alertSpec {
 			return mixed.Or(shared.CompareOn(">", shared.Min(promql.Job), promql.Job))
 		}, Alert{
 			Summary: "Job {{ $labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.",
-			Description: "The exporters of job {{ $labels.job }} have different partition counts in their --partition flags. Some " +
+			Description: "The exporters have different partition counts in their --partition flags. Some " +
 				"events may not be counted at all, and others may be counted twice.",
 			Meaning:   "The exporters of one job disagree on the number of partitions, so events may be missed or counted twice.",
 			Threshold: "the exporters of a job report different numbers of partitions",
@@ -120,7 +118,7 @@ func exporterAlerts() []alertSpec {
 		}),
 		singleRule("BotCountedTwice", Common{Severity: warning, For: 5 * minute}, countedTwice, Alert{
 			Summary: "Job {{ $labels.job }}: dashboards and alerts are adding up {{ $value }} replicas, so KPIs are too high.",
-			Description: "Job {{ $labels.job }} has {{ $value }} targets that appear to count the same stream. To count each event once, " +
+			Description: "Several targets appear to count the same stream. To count each event once, " +
 				"add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.",
 			Meaning: "KPIs are too high, because several targets count the same events and the rules and dashboards add " +
 				"up their values.",
@@ -138,7 +136,7 @@ func exporterAlerts() []alertSpec {
 		}, Alert{
 			Summary: "Exporter " + instanceText + " lost its saved counters and recounted the stream: totals that span " +
 				"the restart may be far too high.",
-			Description: "In the last {lookback:words}, exporter " + instanceText + " started counting from a different " +
+			Description: "In the last {lookback:words}, the exporter started counting from a different " +
 				"first event than before. Its counters decreased. Prometheus treats a decrease as a counter reset, so it " +
 				"adds the recounted events a second time.",
 			Meaning: "An exporter lost its saved counters and recounted a stream that no longer contains all earlier " +
@@ -211,7 +209,7 @@ func exporterAlerts() []alertSpec {
 			return sequences.And(differ.And(same), slot...).Min(sel.perInstallation(self.Digest.Label("basis"))...)
 		}, Alert{
 			Summary: "Job {{ $labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.",
-			Description: "Replicas of job {{ $labels.job }} had different states after processing stream message {{ $value }}. " +
+			Description: "The replicas had different states after processing stream message {{ $value }}. " +
 				"Their states should be identical, because they use the same stream, configuration and pseudonymization " +
 				"key.",
 			Meaning:   "Two replicas processed the same messages with the same configuration, but got different results.",
@@ -287,7 +285,7 @@ func receiverDown(sel selection, s Recent) {
 		Dashboard: []metric.Label{}, // link without a job filter, because the dashboard lists only exporter jobs
 		Summary: "The receiver of job {{ $labels.job }} is not accepting events: events that bots send over HTTP are " +
 			"missing from the KPIs.",
-		Description: "Either Prometheus cannot scrape the receiver of job {{ $labels.job }}, or the receiver is failing to " +
+		Description: "Either Prometheus cannot scrape the receiver, or the receiver is failing to " +
 			"store any events in NATS.",
 		Meaning: "The receiver, which accepts events over HTTP, is down or cannot store events in NATS. The alert also warns " +
 			"before the embedded NATS server runs out of storage.",

@@ -163,7 +163,7 @@ type quantileAlert struct {
 	counted string         // name of the observations, such as "responses"
 	impact  string         // sentence that starts the description
 	meaning string
-	refine  func(selection, *Alert) // if set, changes the rule
+	refine  func(selection, *Alert, Quantile) // if set, changes the rule
 }
 
 // high adds a rule that fires if the quantile is above its threshold and there are enough
@@ -171,26 +171,32 @@ type quantileAlert struct {
 func (a quantileAlert) high(sel selection, s Quantile) {
 	sel.recordLimit(a.kpi, s.Above.seconds(), s.Quantile, s.MinCount)
 	p := fmt.Sprintf("p%v", round(100*s.Quantile))
-	buckets := sel.scope.Buckets(a.kpi).Increase(s.Window.window()).Sum(sel.perBot(promql.LE)...)
-	comparison := ">"
-	lastBound := slices.Max(a.kpi.Numerator.Series[0].Metric.Buckets) // histogram_quantile never exceeds it
-	value := fmt.Sprintf("{{ if ge $value %.1f }}at least {{ end }}{{ $value | humanizeDuration }}", lastBound)
-	if s.Above.seconds() == lastBound {
-		comparison = ">="
-	}
-	high := buckets.Quantile(s.Quantile).Where(comparison, s.Above.seconds())
+	value := fmt.Sprintf("{{ if ge $value %.1f }}at least {{ end }}{{ $value | humanizeDuration }}", lastBound(a.kpi))
+	high := sel.quantileAbove(a.kpi, s, s.Window)
 	rule := Alert{
 		period: s.Window, Expr: sel.withMinCount(high, a.kpi.Denominator, s.Window, 0, s.MinCount),
 		Summary: fmt.Sprintf("%sthe %s %s was %s in the last %s (threshold %s).",
 			botChannelPrefix, p, a.name, value, s.Window.words(), s.Above.amount()),
-		Description: fmt.Sprintf("%s In the last %s, the %s was longer than {{ $value | humanizeDuration }} for about %s of %s.",
-			a.impact, s.Window.words(), a.name, formatPercent(1-s.Quantile), a.counted),
-		Meaning: a.meaning,
+		Description: fmt.Sprintf("%s About %s of the %s took even longer.", a.impact, formatPercent(1-s.Quantile), a.counted),
+		Meaning:     a.meaning,
 		Threshold: fmt.Sprintf("the %s %s in the last %s is above %s. That period must have at least %s %s",
 			p, a.name, s.Window, s.Above, formatNumber(s.MinCount), a.counted),
 	}
 	if a.refine != nil {
-		a.refine(sel, &rule)
+		a.refine(sel, &rule, s)
 	}
 	sel.addAlert(rule)
+}
+
+// lastBound returns the highest bucket bound of the durations that k averages. The function histogram_quantile never exceeds it.
+func lastBound(k collectors.KPI) float64 { return slices.Max(k.Numerator.Series[0].Metric.Buckets) }
+
+// quantileAbove returns a quantile of the durations that k averages, if it is above its threshold in a window.
+func (sel selection) quantileAbove(k collectors.KPI, s Quantile, w Duration) promql.Expr {
+	comparison := ">"
+	if s.Above.seconds() == lastBound(k) {
+		comparison = ">="
+	}
+	buckets := sel.scope.Buckets(k).Increase(w.window()).Sum(sel.perBot(promql.LE)...)
+	return buckets.Quantile(s.Quantile).Where(comparison, s.Above.seconds())
 }

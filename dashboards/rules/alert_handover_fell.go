@@ -15,17 +15,20 @@ type fallAlert struct {
 
 func (f fallAlert) add(sel selection, s ShareDrop) {
 	earlier := f.belowEarlierDays(sel, s)
+	earlier.Expr = sel.unlessHoliday(earlier.Expr, s.Window)
 	if sel.asIfTuned || isTuned(s, sel.spec.defaults) {
 		sel.addAlert(earlier)
 		return
 	}
-	a := incidentAlert{
+	incident := incidentAlert{
 		baseline: f.baseline, test: baseline.Collapse, prefix: botChannelPrefix,
 		problem: "handovers have almost stopped", sample: "chats had a handover",
-	}.rule(sel, Alert{Meaning: "Users have almost stopped asking for a human agent. The handover feature may be broken."})
+	}
+	a := incident.rule(sel, Alert{Meaning: "Users have almost stopped asking for a human agent. The handover feature may be broken."})
+	a.Expr = incident.unlessHoliday(sel, a.Expr)
 	a.comment = "The gauge reaches 1 when the rate is clearly below a tenth of its usual value, and stays there until handovers return."
 	if s.Chosen { // the default factor finds smaller falls than the exporter does
-		a.Expr = promql.Union(a.Expr, earlier.Expr, f.belowUsual(sel, s))
+		a.Expr = promql.Union(a.Expr, earlier.Expr, sel.unlessHoliday(f.belowUsual(sel, s), day))
 		a.Summary = botChannelPrefix + "far fewer chats than usual have a handover."
 		a.Threshold = "the handover rate is below {factor:percent} of its usual value or of the rates yesterday and last week, " +
 			"or if " + a.Threshold

@@ -12,12 +12,24 @@ const (
 type deskHours struct{ acceptances *collectors.Baseline }
 
 // unlessBacklog removes the help desks whose long waits come from a time in which they were closed, or from an outage that has alerted.
-func (d deskHours) unlessBacklog(sel selection, a *Alert) {
+// A slow desk may accept too few requests for the minimum count, so a longer window with enough requests can confirm the long waits.
+func (d deskHours) unlessBacklog(sel selection, a *Alert, s Quantile) {
+	waits := collectors.WaitForOperator
+	enoughAccepted := sel.count(waits.Denominator, s.Window, 0).Where(">=", s.MinCount)
+
+	long := 4 * s.Window
+	lasts := sel.withMinCount(sel.quantileAbove(waits, s, long), collectors.Takeovers.Numerator, long, 0, s.MinCount)
+	applies := incidentAlert{baseline: d.acceptances}.series(sel.scope, collectors.ThresholdApplies)
+	mostlyExempt := applies.EachOver("avg_over_time", long.window()).Where("<", 0.5)
+	lasts = lasts.Unless(mostlyExempt, sel.perBot()...)
+
+	a.Expr = sel.quantileAbove(waits, s, s.Window).And(enoughAccepted.Or(lasts))
 	a.Expr = sel.unlessExempt(a.Expr, d.acceptances)
 	outage := sel.firing(waitLong).Is(alertWindow, "now").Is(alertSeverity, sel.settings.common().Severity)
 	a.Expr = a.Expr.Unless(outage.EachOver("last_over_time", hour.window()), sel.perBot()...)
+	a.Threshold += ", or else the last " + long.String() + " must be as slow and have that many requests"
 	a.Threshold += ". It does not fire while the help desk works off the requests of its closed hours, or of an outage that has alerted"
-	a.comment = "Waits do not count just after the help desk has opened as usual, or after an outage that has alerted."
+	a.comment = "The longer window is for a desk with few acceptances. A known backlog does not count."
 	a.KeepFiring = hour // a slow desk hovers around the minimum count
 }
 

@@ -73,7 +73,7 @@ func kpiAlerts() []alertSpec {
 			comment: "The offsets check that agents were on duty within 90 minutes of this time yesterday and last week.",
 			Summary: botChannelPrefix + "a user has been waiting {{ $value | humanizeDuration }} for a human agent " +
 				"(threshold {above:amount}).",
-			Description: "No human agent has accepted a handover request from " + botChannelText + " in the last 30 minutes, " +
+			Description: "No human agent has accepted a handover request in the last 30 minutes, " +
 				"although human agents are usually on duty at this time.",
 			Meaning: "Users are waiting for a human agent right now, and no human agent is accepting handover requests.",
 			Threshold: "a user has waited longer than {above} for a human agent. Only requests from the last hour are " +
@@ -294,10 +294,8 @@ func (sel selection) costHigh(s Spend) {
 		Expr: e.AndIgnoring(in, calls.Where(">=", s.MinCount)), period: s.Window,
 		Summary: botChannelPrefix + "LLM calls cost {{ $value | printf \"%.2f\" }} {{ $labels.currency }} in the last " +
 			"{window:words}, more than {factor} times the usual cost.",
-		Description: "The threshold for " + botChannelText + " is {factor} times the usual cost, plus {above} " +
-			"{{ $labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last " +
-			"week, and last week's cost per chat times the current number of chats. The bot may be making more LLM " +
-			"calls, or using more tokens per call.",
+		Description: "The threshold is {factor} times the usual cost, plus {above} " +
+			"{{ $labels.currency }}. The bot may be making more LLM calls, or using more tokens per call.",
 		Cause: cause{cost, collectors.LLMCost.Label("model"),
 			`Compared with yesterday, the cost increased most for the model "%s".`}.annotation(sel.builder, s.Window),
 		Meaning: "LLM calls cost far more than they did a week ago.",

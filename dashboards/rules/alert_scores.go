@@ -29,7 +29,7 @@ func (sel selection) csatLow(s Score) {
 	sel.addAlert(Alert{
 		Expr: average.Compare("<", whileFiring.Or(otherwise)), period: s.Window, comment: comment,
 		Summary: botChannelPrefix + `the average CSAT rating is {{ $value | printf "%.2f" }} out of 5 (threshold {below}).`,
-		Description: "In the last {window:words}, users of " + botChannelText + " gave an average rating of " +
+		Description: "In the last {window:words}, users gave an average rating of " +
 			`{{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys.`,
 		Meaning: "The average rating in customer satisfaction (CSAT) surveys is low.",
 		Threshold: "the average CSAT rating in the last {window} is below {below}, and keeps firing until it reaches " +
@@ -80,8 +80,7 @@ func (sel selection) responseCollapsed(s ResponseDrop) {
 		Expr: low, comment: "The threshold does not apply once missing ratings have returned.", period: s.Window,
 		Summary: botChannelPrefix + "the survey response rate fell to {{ $value | humanizePercentage }}, which is less " +
 			"than {factor:percent} of its earlier value.",
-		Description: "In the last {window:words}, users of " + botChannelText + " answered " +
-			"{{ $value | humanizePercentage }} of the satisfaction surveys that they were shown. That is far less " +
+		Description: "In the last {window:words}, users answered far fewer of the satisfaction surveys that they were shown " +
 			"than in the previous {before:words}, so the survey may be broken.",
 		Meaning: "Users answer a much lower percentage of satisfaction surveys than before. The survey may be broken.",
 		Threshold: "the survey response rate in the last {window} is below {factor:percent} of the rate in the {before} " +

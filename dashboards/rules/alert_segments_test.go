@@ -218,5 +218,5 @@ func TestSegmentAlertReportsTheEarlierRateOfItsOwnSegment(t *testing.T) {
 	}
 	require.Equal(t, []string{`In the last 2 hours, 35% of the engaged chats of segment a "100%" had a handover. That is far more than usual ` +
 		`for this segment. In the week before, the rate was 10%. To find the cause, run: ` +
-		`bot-exporter why BotSegmentUnhealthy --bot=b --channel=web --segment=a+%22100%25%22 --from=1970-01-09T16:00:00Z --to=1970-01-09T18:00:00Z`}, messages)
+		`bot-exporter why BotSegmentUnhealthy --bot=b --channel=web --segment=a+%22100%25%22 --from=4h`}, messages)
 }

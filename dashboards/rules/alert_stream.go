@@ -24,7 +24,7 @@ func streamAlerts() []alertSpec {
 					Unless(sel.count(collectors.All(collectors.Events), s.Window, 0).Where(">", 0)),
 				Summary: "Job {{ $labels.job }}: the exporter rejected all {{ $value | printf \"%.0f\" }} messages in the last " +
 					"{window:words}, so no events are being counted.",
-				Description: "Messages are arriving on the NATS stream of job {{ $labels.job }}, but none of them is a valid event. " +
+				Description: "Messages are arriving on the NATS stream, but none of them is a valid event. " +
 					"The threshold is {above} rejected messages.",
 				Meaning:   "The exporter rejects every message on the NATS stream, so no events are counted.",
 				Threshold: "the exporter rejected more than {above} messages in the last {window} and counted no events",
@@ -46,7 +46,7 @@ func streamAlerts() []alertSpec {
 				Expr: lost.Where(">", max(s.Many, s.Above)),
 				Summary: "Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them " +
 					"({{ $value | printf \"%.0f\" }} in the last {window:words}).",
-				Description: "The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this " +
+				Description: "The events in the deleted messages cannot be counted, so the KPIs for this " +
 					"period will stay too low.",
 				Meaning: "The NATS stream deleted messages before the exporter read them. Their events are permanently missing " +
 					"from the KPIs.",
@@ -150,7 +150,7 @@ func spanAlerts() []alertSpec {
 			Dashboard: []metric.Label{},
 			Summary: "Job {{ $labels.job }}: the oldest unprocessed span is {{ $value | humanizeDuration }} old " +
 				"(threshold {above:amount}), so chats from traces are counted late.",
-			Description: "The receivers of job {{ $labels.job }} have stored spans in NATS, but the receiver that derives chats from them " +
+			Description: "The receivers have stored spans in NATS, but the receiver that derives chats from them " +
 				"is overloaded or stuck. If the span stream deletes these spans before they are processed, their chats are lost.",
 			Meaning:   "The receivers have a backlog of spans, so the chats that are derived from traces are counted late.",
 			Threshold: "the oldest span that no receiver has processed was stored more than {above} ago",
@@ -162,7 +162,7 @@ func spanAlerts() []alertSpec {
 		}, Alert{
 			Dashboard: []metric.Label{},
 			Summary:   "Job {{ $labels.job }}: accepted spans were lost, so chats from traces are missing from the KPIs.",
-			Description: "The receivers of job {{ $labels.job }} lost messages from the span stream (about {{ $value | printf \"%.0f\" }} " +
+			Description: "The receivers lost messages from the span stream (about {{ $value | printf \"%.0f\" }} " +
 				"in the last {window:words}). Each message can hold several spans. The KPIs for this period will stay too low.",
 			Meaning: "The span stream deleted spans before a receiver processed them, or the spans were unreadable. Their chats are " +
 				"permanently missing from the KPIs.",

@@ -1,13 +1,10 @@
 package rules
 
 import (
-	"cmp"
 	"fmt"
-	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/baseline"
-	"github.com/bot-exporter/bot-exporter/collectors/configfile"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
@@ -92,7 +89,7 @@ func (t trafficAlert) addTrickle() {
 		a.Expr = a.Expr.And(t.highestUsual(incident).Where(">", t.s.SmallAbove))
 		a.Threshold += ", and usually gets more than " + formatNumber(t.s.SmallAbove) + " per hour"
 	}
-	a.Expr = t.unlessMuted(a.Expr, t.s.Window)
+	a.Expr = incident.unlessHoliday(t.sel, t.unlessMuted(a.Expr, t.s.Window))
 	t.sel.addAlert(a)
 }
 
@@ -114,12 +111,13 @@ func (t trafficAlert) add(w Duration, stopped promql.Expr, usual, threshold stri
 	if w == t.s.BusyWindow { // the first rule explains the others too
 		comment = "last_over_time keeps the last result while the exporter is down or behind."
 	}
+	stopped = t.unlessHoliday(t.unlessMuted(stopped, w), w)
 	t.sel.addAlert(Alert{
-		Window: w.String(), Module: "traffic", Settings: t.s, period: w, Expr: t.unlessMuted(stopped, w), comment: comment,
+		Window: w.String(), Module: "traffic", Settings: t.s, period: w, Expr: stopped, comment: comment,
 		Summary:     botChannelPrefix + "no user messages for " + w.amount() + " or more, although " + usual + ".",
 		Description: trafficDescription, Meaning: trafficMeaning,
-		Threshold: fmt.Sprintf("there were no user messages for %s at a time that usually has some, and keeps firing until they return. "+
-			"It gives up after about a week. %s", w, threshold),
+		Threshold: fmt.Sprintf("there were no user messages for %s at a time that usually has some. "+
+			"It keeps firing until they return, or for about a week. %s", w, threshold),
 	})
 }
 
@@ -143,21 +141,12 @@ func (t trafficAlert) unlessMuted(e promql.Expr, w Duration) promql.Expr {
 	return e
 }
 
-// during returns an expression that has a result while it is this date in the given time zone. The
-// parameter "ago" tests an earlier time instead of the evaluation time. PromQL supports only UTC,
-// so the expression adds the zone's UTC offset at noon on the date. For a recurring date, it uses
-// the offset in 2024.
-func (d Date) during(zone string, ago Duration) promql.Expr {
-	location, err := configfile.Zone(zone, time.LoadLocation)
-	if err != nil {
-		return promql.Expr{} // validate reports the invalid zone
+// unlessHoliday mutes the holidays. A silence that has lasted since a holiday stays muted until noon, because users return in the morning.
+func (t trafficAlert) unlessHoliday(e promql.Expr, w Duration) promql.Expr {
+	const morning = 12 * hour
+	if len(t.sel.cfg.Holidays) == 0 {
+		return e
 	}
-	year := cmp.Or(d.Year, 2024)
-	_, offset := time.Date(year, d.Month, d.Day, 12, 0, 0, 0, location).Zone()
-	at := promql.Time().Add(promql.Number(float64(offset) - ago.seconds())).Func("vector")
-	on := at.Func("month").Where("==", float64(d.Month)).And(at.Func("day_of_month").Where("==", float64(d.Day)))
-	if d.Year != 0 {
-		on = on.And(at.Func("year").Where("==", float64(d.Year)))
-	}
-	return on
+	sinceHoliday := t.silence().Where(">", morning.seconds()).AndAny(t.sel.onHoliday(morning))
+	return t.sel.unlessHoliday(e, w).Unless(sinceHoliday)
 }

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -51,27 +50,25 @@ func (i incidentAlert) facts(b *builder) string {
 	return start + ifOpen + text + "{{ else }}" + i.problem + "{{ end }}." + i.likelyCause(b)
 }
 
-// timeMatchers returns the format and the arguments for the matchers that select the timestamps of the alert's incident.
-func (i incidentAlert) timeMatchers(b *builder) (format, arguments string) {
-	format, arguments = subjectMatchers(b.perBot(i.baseline.Per...), i.matchers()...)
+// ifStarted returns the start of a template block that looks up the start of the alert's incident. The block's value is the
+// Unix time that lies the given duration before that start.
+func (i incidentAlert) ifStarted(b *builder, before Duration) string {
+	matchers, arguments := subjectMatchers(b.perBot(i.baseline.Per...), i.matchers()...)
+	scope := printfScope(b.scope)
 	// The empty alternative matches if the cluster is an external label. Unlike [declareCluster], it needs no query.
-	return strings.Replace(format, "cluster=%q", `cluster=~"\\Q%s\\E|"`, 1), arguments
+	scope.BotChannel = []string{strings.Replace(matchers, "cluster=%q", `cluster=~"\\Q%s\\E|"`, 1)}
+	at := earliest(scope, collectors.IncidentStart)
+	if before > 0 {
+		at = at.Sub(promql.Number(before.seconds()))
+	}
+	return "{{ range printf `" + mustPromQL(at) + "` " + arguments + " | query }}"
 }
 
 // linkStart returns a template for the start of the dashboard link's time range, which is shortly before the incident began.
-// Its trailing window is the window that [IncidentViews] has for the age of the recovery, or else of the incident.
+// It also names the incident's KPI, so that the dashboard can choose a trailing window that suits the incident.
 func (i incidentAlert) linkStart(b *builder, otherwise Duration) string {
-	scope := printfScope(b.scope)
-	start := mustPromQL(earliest(scope, collectors.IncidentStart))
-	recovery := mustPromQL(earliest(scope, collectors.IncidentRecovery))
-	// Templates cannot calculate, so the result holds one number in a label and the other in its value.
-	doublings := fmt.Sprintf("floor(log2(clamp_min((time() - (%s or %s)) / %v, 1)))", recovery, start, minChartWindow.seconds())
-	both := fmt.Sprintf(`count_values("from", %s - %v) * scalar(clamp_max(%v * 2 ^ %s, %v))`,
-		start, IncidentRange.seconds(), minChartWindow.seconds(), doublings, day.seconds())
-	const window = `{{ humanizeDuration .Value | reReplaceAll " .*" "" }}` // turns "4h 0m 0s" into "4h"
-	matchers, arguments := i.timeMatchers(b)
-	return "{{ range printf `" + both + "` (printf `" + matchers + "` " + arguments + ") | query }}{{ .Labels.from }}000" +
-		windowParameter + window + "{{ else }}now-" + otherwise.String() + "{{ end }}"
+	found := `{{ printf "%.0f" .Value }}000&var-` + IncidentVariable + "=" + i.baseline.Name
+	return i.ifStarted(b, IncidentRange) + found + "{{ else }}now-" + otherwise.String() + "{{ end }}"
 }
 
 func earliest(scope promql.Scope, timestamp *metric.Def) promql.Expr {

@@ -23,7 +23,7 @@ func TestSummaryAndLinkStateTheFactsOfTheIncident(t *testing.T) {
 		up, down = `kpi="handover",direction="up"`, `kpi="handover",direction="down"`
 		tool     = `kpi="tool_errors",tool="50%"`
 		since    = " since Jan 1 04:00 UTC, where "
-		link     = "&from=3600000&var-smoothing=15m&to=now"
+		link     = "&from=3600000&var-incident=handover&to=now"
 	)
 	rise := incidentGauges(up, 14400, 120, 41, 15.2)
 	another := incidentGauges(up+`,instance="b"`, 15000, 100, 30, 12)
@@ -36,9 +36,9 @@ func TestSummaryAndLinkStateTheFactsOfTheIncident(t *testing.T) {
 		"replicas": {handoverAlert, "replica_labels: [instance]", rise + another + closed,
 			"41 of 120 chats had a handover" + since + "15 are usual.", link},
 		"a tool": {"BotToolErrorsHigh", "{}", incidentGauges(tool, 14400, 20, 9, 1) + incidentGauges(`kpi="tool_errors",tool="b"`, 9, 9, 9, 9),
-			"9 of 20 calls failed" + since + "1 is usual.", link},
+			"9 of 20 calls failed" + since + "1 is usual.", "&from=3600000&var-incident=tool_errors&to=now"},
 		"ratings": {"BotCSATDropped", "{}", incidentGauges(`kpi="csat"`, 14400, 40, 110, 168),
-			"40 CSAT ratings averaged 2.75" + since + "4.20 is usual.", link},
+			"40 CSAT ratings averaged 2.75" + since + "4.20 is usual.", "&from=3600000&var-incident=csat&to=now"},
 		"no query results": {handoverAlert, "{}", "", "the chat handover rate is higher than usual.", "&from=now-1d&to=now"},
 		"just ended":       {handoverAlert, "{}", closed, "the chat handover rate is higher than usual.", "&from=now-1d&to=now"},
 	} {
@@ -50,19 +50,6 @@ func TestSummaryAndLinkStateTheFactsOfTheIncident(t *testing.T) {
 			assert.Equal(t, c.summary, summary)
 			assert.Contains(t, h.expandAnnotation(t, annotations["dashboard_url"], firing), c.link)
 		})
-	}
-}
-
-// The link is opened ten hours after the incident's start.
-func TestLinkSelectsAWindowThatFitsIntoTheRecovery(t *testing.T) {
-	const subject = `kpi="handover",direction="up"`
-	link := rulesNamed(t, handoverAlert, "{}")[0].prometheusRule(Defaults()).Annotations["dashboard_url"]
-	link = strings.ReplaceAll(link, "time()", "50400")
-	firing := promql.Sample{Metric: labels.FromStrings("job", "j", "bot", "b", "channel", "c & d")}
-	for recovery, window := range map[string]string{"0": "8h", "43500": "1h"} {
-		series := incidentGauges(subject, 14400, 120, 41, 15) + "bot_incident_recovery_start_timestamp_seconds{" + subject + "} " + recovery
-		h := firingCase{interval: "1m", series: series}.history(t)
-		assert.Contains(t, h.expandAnnotation(t, link, firing), "&from=3600000&var-smoothing="+window+"&to=now")
 	}
 }
 

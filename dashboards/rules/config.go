@@ -39,6 +39,9 @@ type Config struct {
 	HeldAbove  float64    `yaml:"held_above" deprecated:"0.2.0" doc:"Alertmanager inhibits KPI alerts while the exporter lags."`
 	KeepFiring Duration   `yaml:"keep_firing" doc:"How long KPI alerts keep firing after their condition ends. Prevents flapping during restarts."`
 
+	Holidays []Date `yaml:"holidays" doc:"Dates on which the alerts on missing traffic, events and handovers do not fire, such as 2026-04-06, or 12-25 for every year."`
+	TimeZone string `yaml:"time_zone" doc:"IANA time zone for holidays, such as Europe/Rome."`
+
 	Budgets []Budget `yaml:"budgets" doc:"LLM budgets per calendar month, such as [{bot: shop, amount: 500, currency: USD}]."`
 
 	Alerts    Alerts     `yaml:"alerts"`
@@ -90,6 +93,8 @@ func Defaults() Config {
 		Confidence: 0.95,
 		HeldAbove:  1000,
 		KeepFiring: 10 * minute,
+		Holidays:   []Date{},
+		TimeZone:   "UTC",
 		Budgets:    []Budget{},
 		Alerts:     Alerts{},
 		Overrides:  []Override{},

@@ -3,9 +3,6 @@ package rules
 import (
 	"cmp"
 	"slices"
-	"time"
-
-	"github.com/bot-exporter/bot-exporter/collectors/configfile"
 )
 
 // settings is implemented by the settings struct of every alert.
@@ -150,15 +147,13 @@ type NoTraffic struct {
 
 	LowVolume float64 `yaml:"low_volume" deprecated:"0.2.0"`
 	Weeks     int     `yaml:"weeks" deprecated:"0.2.0" doc:"The alert looks back two weeks at most."`
-	MuteDays  []Date  `yaml:"mute_days" doc:"Dates on which the alert does not fire, such as 2026-04-06, or 12-25 for every year."`
+	MuteDays  []Date  `yaml:"mute_days" doc:"Like rules.holidays, but only for this alert."`
 	TimeZone  string  `yaml:"time_zone" doc:"IANA time zone for mute_days, such as Europe/Rome."`
 }
 
 func (s NoTraffic) validate() error {
-	_, err := configfile.Zone(s.TimeZone, time.LoadLocation)
 	return cmp.Or(s.Common.validate(), errorIf("quiet_window", s.QuietWindow, s.QuietWindow%day != 0,
-		"a whole number of days, such as 3d"),
-		errorIf("time_zone", s.TimeZone, err != nil, "an IANA time zone, such as Europe/Rome"))
+		"a whole number of days, such as 3d"), checkZone(s.TimeZone))
 }
 
 // Score configures an alert on a low average CSAT rating.

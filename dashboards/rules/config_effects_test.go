@@ -108,6 +108,8 @@ func TestEveryGeneralSettingChangesTheExpectedFiles(t *testing.T) {
 		"windows":           {"[2h]", []string{recorded, operator}},
 		"confidence":        {"0.9", []string{recorded, operator}},
 		"keep_firing":       {"7m", []string{rules, operator, managed}},
+		"holidays":          {"[12-25]", []string{rules, operator, managed}},
+		"time_zone":         {"Asia/Tokyo\nholidays: [12-25]", []string{rules, operator, managed}},
 		"budgets":           {"[{bot: b, amount: 5}]", []string{rules, operator, managed}},
 		"overrides":         {"[{bot: b, alerts: {BotCSATLow: {below: 2}}}]", []string{rules, operator, managed}},
 

@@ -7,6 +7,9 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/configfile"
 )
 
 // validate returns an error that identifies the first invalid setting. Alert settings are checked later,
@@ -25,7 +28,7 @@ func (c Config) validate() error {
 			return fmt.Errorf("budgets[%d]: duplicate budget for the same bot or match and the same currency; remove one of the two", i)
 		}
 	}
-	return cmp.Or(c.validateInstallation(), checkWindows(c.Windows),
+	return cmp.Or(c.validateInstallation(), checkWindows(c.Windows), checkZone(c.TimeZone),
 		errorIf("held_above", c.HeldAbove, c.HeldAbove < 0, "0 or a positive number"),
 		errorIf("confidence", c.Confidence, c.Confidence <= 0 || c.Confidence >= 1, "a number above 0 and below 1, such as 0.95"))
 }
@@ -103,4 +106,9 @@ func errorIf(setting string, value any, invalid bool, expected string) error {
 
 func checkWindows(list []Duration) error {
 	return errorIf("windows", list, len(list) == 0 || slices.Min(list) < minute, "one or more durations of at least 1m, such as [1h, 1d]")
+}
+
+func checkZone(name string) error {
+	_, err := configfile.Zone(name, time.LoadLocation)
+	return errorIf("time_zone", name, err != nil, "an IANA time zone, such as Europe/Rome")
 }

@@ -34,8 +34,8 @@ func (a annotations) MarshalYAML() (any, error) {
 const maxTextLength, maxActionLength = 150, 180
 
 var (
-	// textAnnotation matches a summary or description, unless it has characters that need double quotes.
-	textAnnotation = regexp.MustCompile(`(?m)^( +)(summary|description): ([^"|].*)$`)
+	// textAnnotation matches a summary, a description or a link, unless it has characters that need double quotes.
+	textAnnotation = regexp.MustCompile(`(?m)^( +)(summary|description|dashboard_url): ([^"|].*)$`)
 	// templateWord matches an action or a word, and the space before it.
 	templateWord = regexp.MustCompile(" *(?:{{(?:`[^`]*`|[^`])*?}}|[^ {]+|.)")
 	// stepStart matches the words that start a line: declarations, queries and optional sentences.
@@ -51,8 +51,9 @@ func foldAnnotations(file []byte) []byte {
 	return textAnnotation.ReplaceAllFunc(file, func(line []byte) []byte {
 		match := textAnnotation.FindStringSubmatch(string(line))
 		indent, name, scalar := match[1], match[2], match[3]
+		isPlainLink := name == "dashboard_url" && !strings.Contains(scalar, "| query")
 		var text string
-		if len(name+scalar) <= maxActionLength || yaml.Unmarshal([]byte(scalar), &text) != nil {
+		if isPlainLink || len(name+scalar) <= maxActionLength || yaml.Unmarshal([]byte(scalar), &text) != nil {
 			return line
 		}
 		lines := append([]string{indent + name + ": >-"}, templateLines(text)...)

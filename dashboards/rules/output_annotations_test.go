@@ -23,7 +23,7 @@ func TestRuleFilesHaveShortLinesAndTheSummaryFirst(t *testing.T) {
 		for path, text := range files {
 			lines := strings.Split(string(text), "\n")
 			for i, line := range lines {
-				if !strings.Contains(line, "_url: ") {
+				if !strings.Contains(line, "_url: ") && !strings.Contains(line, "http://localhost:3000/") {
 					assert.LessOrEqual(t, len(line), 200, "%s: %s", path, line)
 				}
 				if strings.HasSuffix(line, " annotations:") {

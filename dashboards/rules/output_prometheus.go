@@ -122,7 +122,7 @@ func (a *Alert) prometheusRule(cfg Config) rule {
 		Annotations: a.annotations(cfg, func(text string) string { return text })}
 	r.comment = strings.TrimSpace(a.conditionComment() + "\n" + a.comment)
 	r.Annotations["summary"] = cmp.Or(a.facts, a.Summary) + a.summaryEnd
-	r.Annotations["description"] += a.Cause + a.whyCommand(cfg)
+	r.Annotations["description"] += a.Cause + a.whyCommand()
 	// Only Prometheus alerts need a time range in the link. Grafana-managed alerts already link to
 	// their panel at the time of firing.
 	separator := "&"

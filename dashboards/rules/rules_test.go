@@ -137,10 +137,11 @@ func TestDefaultRuleFilesAreSmall(t *testing.T) {
 	longer := map[string]int{
 		"BotModelErrorsHigh": 904, "BotCSATLow": 757, "BotNegativeFeedbackHigh": 751, "BotChatsAbandoned": 734, "BotToolErrorsHigh": 725,
 		"BotModelCostHigh": 749, "BotHandoverUnanswered": 1170, "BotEventsRejectedHigh": 705, "BotSilent": 806, "BotFallbackRateHigh": 909,
+		"BotHandoverWaitLong": 910,
 	}
 	files, err := defaultFiles()
 	require.NoError(t, err)
-	var size, groups, records int
+	var size, queries, groups, records int
 	for path, text := range files {
 		if !strings.HasPrefix(path, rulesDir) {
 			continue
@@ -153,6 +154,10 @@ func TestDefaultRuleFilesAreSmall(t *testing.T) {
 		var file ruleFile
 		require.NoError(t, yaml.Unmarshal(text, &file))
 		size += len(text)
+		queries += len(regexp.MustCompile(`[| ] ?query\b[ ")]`).FindAll(text, -1))
+		for line := range strings.Lines(string(text)) {
+			assert.LessOrEqual(t, len(line), 500, line)
+		}
 		groups += len(file.Groups)
 		for _, g := range file.Groups {
 			for _, r := range g.Rules {
@@ -165,7 +170,8 @@ func TestDefaultRuleFilesAreSmall(t *testing.T) {
 			}
 		}
 	}
-	assert.LessOrEqual(t, size, 142_000)
+	assert.LessOrEqual(t, size, 128_000)
+	assert.LessOrEqual(t, queries, 95, "queries in templates")
 	assert.LessOrEqual(t, records, 15)
 	assert.LessOrEqual(t, groups, grafanaCloudGroups)
 }

@@ -17,6 +17,8 @@ rules:
   confidence: 0.95 # Confidence level of the recorded ratio_lower, ratio_upper and mean_upper series.
   held_above: 1000 # Deprecated since 0.2.0 and has no effect. Alertmanager inhibits KPI alerts while the exporter lags.
   keep_firing: 10m # How long KPI alerts keep firing after their condition ends. Prevents flapping during restarts.
+  holidays: [] # Dates on which the alerts on missing traffic, events and handovers do not fire, such as 2026-04-06, or 12-25 for every year.
+  time_zone: UTC # IANA time zone for holidays, such as Europe/Rome.
   budgets: [] # LLM budgets per calendar month, such as [{bot: shop, amount: 500, currency: USD}].
   alerts:
     # Users ask for a human agent in a high percentage of chats.
@@ -166,7 +168,7 @@ rules:
       quiet_above: 4 # A day counts toward quiet_window if it had more messages than this a week earlier.
       low_volume: 100 # Deprecated since 0.2.0 and has no effect.
       weeks: 2 # Deprecated since 0.2.0 and has no effect. The alert looks back two weeks at most.
-      mute_days: [] # Dates on which the alert does not fire, such as 2026-04-06, or 12-25 for every year.
+      mute_days: [] # Like rules.holidays, but only for this alert.
       time_zone: UTC # IANA time zone for mute_days, such as Europe/Rome.
     # A high percentage of the bot's LLM calls fail.
     BotModelErrorsHigh:

@@ -88,17 +88,21 @@ var defaultFiles = sync.OnceValues(func() (map[string][]byte, error) { return ru
 // loadRules generates the rules, and selects the alerts whose names contain a match of the pattern.
 // The settings are entries of the configuration's alerts section.
 func loadRules(t *testing.T, pattern, settings string) *promtest.Rules {
-	pattern = ".*(" + pattern + ").*"
-	if settings == "" {
-		files, err := defaultFiles()
-		require.NoError(t, err)
-		return promtest.LoadRules(t, files, pattern)
+	if settings != "" {
+		return loadConfiguredRules(t, pattern, "alerts: {"+settings+"}")
 	}
+	files, err := defaultFiles()
+	require.NoError(t, err)
+	return promtest.LoadRules(t, files, ".*("+pattern+").*")
+}
+
+// loadConfiguredRules is like loadRules for a whole configuration.
+func loadConfiguredRules(t *testing.T, pattern, config string) *promtest.Rules {
 	cfg := rules.Defaults()
-	require.NoError(t, rules.Decode("alerts: {"+settings+"}", &cfg, new(rules.Warnings)))
+	require.NoError(t, rules.Decode(config, &cfg, new(rules.Warnings)))
 	files, err := rules.Generate(cfg)
 	require.NoError(t, err)
-	return promtest.LoadRules(t, files, pattern)
+	return promtest.LoadRules(t, files, ".*("+pattern+").*")
 }
 
 // checkGoal checks that a case misses its goal only if it is listed as a known failure.

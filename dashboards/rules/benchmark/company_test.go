@@ -88,7 +88,9 @@ func TestCompanyWithOfficeHoursGetsFewNotifications(t *testing.T) {
 		t.Skip("takes a minute: run by make check-alerts")
 	}
 	m := monitoring{rules: loadRules(t, "Bot", ""), scrapeInterval: 4, evaluationInterval: 4}
-	history := m.scrapeChannels(newRandom(4, 0), twoMonths, simulatedCompany()...)
+	listed := m
+	listed.rules = loadConfiguredRules(t, "Bot", listHolidays(companyHolidays...))
+	history := listed.scrapeChannels(newRandom(4, 0), twoMonths, simulatedCompany()...) // these rules read more series
 	sent := notify(t, m.evaluate(t, history, twoMonths).Alerts(), twoMonths)
 	for _, n := range sent {
 		n.log(t, n.alert.Labels.Get("bot"))
@@ -99,20 +101,30 @@ func TestCompanyWithOfficeHoursGetsFewNotifications(t *testing.T) {
 		i.check(t, sent)
 	}
 
-	var falseAlarms, onHolidays []notification
+	falseAlarms := companyFalseAlarms(t, sent)
+	onHolidays := slices.DeleteFunc(slices.Clone(falseAlarms), func(n notification) bool {
+		return !slices.ContainsFunc(companyHolidays, func(p period) bool { return p.contains(n.minute) })
+	})
+	fmt.Printf("\nAll notifications: %d. False alarms: %s.\n", len(sent), describeAlerts(falseAlarms))
+	publish(t, fmt.Sprintf("%d false alarms in two months, %d of them on holidays", len(falseAlarms), len(onHolidays)))
+	assert.LessOrEqual(t, len(falseAlarms), 12, "false alarms")
+
+	falseAlarms = companyFalseAlarms(t, notify(t, listed.evaluate(t, history, twoMonths).Alerts(), twoMonths))
+	fmt.Printf("\nFalse alarms with a list of holidays: %s.\n", describeAlerts(falseAlarms))
+	publish(t, fmt.Sprintf("It gets %d if it lists its holidays", len(falseAlarms)))
+	assert.LessOrEqual(t, len(falseAlarms), 5, "false alarms with a list of holidays")
+}
+
+// companyFalseAlarms returns the first notifications of the alerts that no incident explains.
+func companyFalseAlarms(t *testing.T, sent []notification) (falseAlarms []notification) {
 	for _, n := range firstNotifications(sent) {
 		if slices.ContainsFunc(companyIncidents, func(i companyIncident) bool { return i.explains(n.alert) }) {
 			continue
 		}
 		assert.NotEqual(t, "critical", n.alert.Labels.Get("severity"), "false page: %s", n.alert.Labels)
 		falseAlarms = append(falseAlarms, n)
-		if slices.ContainsFunc(companyHolidays, func(p period) bool { return p.contains(n.minute) }) {
-			onHolidays = append(onHolidays, n)
-		}
 	}
-	fmt.Printf("\nAll notifications: %d. False alarms: %s.\n", len(sent), describeAlerts(falseAlarms))
-	publish(t, fmt.Sprintf("%d false alarms in two months, %d of them on holidays", len(falseAlarms), len(onHolidays)))
-	assert.LessOrEqual(t, len(falseAlarms), 12, "false alarms")
+	return falseAlarms
 }
 
 func (i companyIncident) check(t *testing.T, sent []notification) {

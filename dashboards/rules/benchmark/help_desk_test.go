@@ -12,7 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-const deskAlerts = "EventsMissing|HandoverWait|Unanswered"
+const waitAlert, deskAlerts = "HandoverWait", "EventsMissing|HandoverWait|Unanswered"
 
 func queue(patience int, capacity float64) change {
 	return func(w *world) {
@@ -25,14 +25,15 @@ func onWhatsApp(w *world) { w.channel = "whatsapp" }
 
 // Each of these help desks gets about 35 requests in a working hour.
 var helpDesks = map[string][]change{
-	"Always open":      with(queue(hour, 2)),
-	"Requests expire":  with(queue(30, 2), officeDesk),
-	"Overnight queue":  with(queue(day, 2), officeDesk, onWhatsApp),
-	"Half past":        with(queue(30, 2), inTimeZone(30, officeDesk)),
-	"Lunch break":      with(queue(2*hour, 2), officeDesk, func(w *world) { w.accepted *= oneIf(w.minute%day/hour != 13) }),
-	"Clocks change":    with(queue(day, 2), onWhatsApp, during(days(0, 13), officeDesk), during(from(13*day), inTimeZone(-hour, officeDesk))),
-	"After a holiday":  with(queue(day, 2), officeDesk, onWhatsApp, during(days(8, 9), acceptedShare(0))),
-	"No night request": with(queue(hour, 2), officeDesk, func(w *world) { w.handovers *= oneIf(w.accepted > 0) }),
+	"Always open":              with(queue(hour, 2)),
+	"Requests expire":          with(queue(30, 2), officeDesk),
+	"Overnight queue":          with(queue(day, 2), officeDesk, onWhatsApp),
+	"Half past":                with(queue(30, 2), inTimeZone(30, officeDesk)),
+	"Short queue at half past": with(queue(20, 2), inTimeZone(30, officeDesk)),
+	"Lunch break":              with(queue(2*hour, 2), officeDesk, func(w *world) { w.accepted *= oneIf(w.minute%day/hour != 13) }),
+	"Clocks change":            with(queue(day, 2), onWhatsApp, during(days(0, 13), officeDesk), during(from(13*day), inTimeZone(-hour, officeDesk))),
+	"After a holiday":          with(queue(day, 2), officeDesk, onWhatsApp, during(days(8, 9), acceptedShare(0))),
+	"No night request":         with(queue(hour, 2), officeDesk, func(w *world) { w.handovers *= oneIf(w.accepted > 0) }),
 }
 
 func understaffed(w *world) { w.capacity = 0.4 }
@@ -83,6 +84,34 @@ func TestHelpDeskAlertsOnlyWhileItHasAProblem(t *testing.T) {
 				checkGoal(t, met, name == lateDeskCase, describeAlerts(first))
 			})
 		}
+	}
+}
+
+// The desk gets about 120 requests a day, and on three days it can accept only about half of them.
+func TestUnderstaffedDeskWithFewAcceptancesAlertsOnEachBadDay(t *testing.T) {
+	m := monitoring{rules: loadRules(t, waitAlert, ""), scrapeInterval: 4, evaluationInterval: 4}
+	desks := map[string][]change{
+		"requests expire":  with(queue(30, 1), officeDesk),
+		"no night request": with(queue(30, 1), officeDesk, func(w *world) { w.handovers *= 1.6 * oneIf(w.accepted > 0) }),
+		"always open":      with(queue(30, 1)),
+	}
+	for name, desk := range testutil.SampleMap(1, desks) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			watched, bad := days(12, 20), days(15, 18)
+			changes := slices.Concat(with(handoverRate(0.4)), desk, with(during(bad, func(w *world) { w.capacity = 0.08 })))
+			history := m.scrapeFullBot(newRandom(8, uint64(crc32.ChecksumIEEE([]byte(name)))), 300, days(4, 20), changes)
+			var firesOn []int
+			for _, a := range m.evaluate(t, history, watched).Alerts() {
+				for d := watched.from / day; d < watched.until/day; d++ {
+					if minuteOf(a.From) < d*day+18*hour && minuteOf(a.Until) > d*day+8*hour {
+						firesOn = append(firesOn, d)
+					}
+				}
+			}
+			slices.Sort(firesOn)
+			assert.Equal(t, []int{15, 16, 17}, slices.Compact(firesOn))
+		})
 	}
 }
 

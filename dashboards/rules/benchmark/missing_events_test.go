@@ -36,6 +36,27 @@ var irregularBots = map[string][]change{
 	"crawler wave":        with(during(days(20, 22), func(w *world) { w.emptyChats = 5 })),
 }
 
+// broadcast adds twenty times the usual chats, none of which reaches the survey, an LLM or a human agent.
+func broadcast(w *world) {
+	const factor = 21
+	w.traffic *= factor
+	w.rated /= factor
+	w.llmShare /= factor
+	w.handovers /= factor
+}
+
+func TestBroadcastDoesNotReportMissingEvents(t *testing.T) {
+	m := monitoring{rules: loadRules(t, "EventsMissing", ""), scrapeInterval: 5, evaluationInterval: 5}
+	watched := days(15, 16)
+	campaign := during(lasting(15*day+10*hour, 4*hour), broadcast)
+	notifications := func(changes ...change) []notification {
+		history := m.scrapeFullBot(newRandom(9, 0), 600, days(14, 16), changes)
+		return firstNotifications(notify(t, m.evaluate(t, history, watched).Alerts(), watched))
+	}
+	assert.Empty(t, describeAlerts(notifications(campaign)))
+	assert.Len(t, notifications(campaign, during(from(15*day+10*hour), responseRate(0))), 1, "the survey fails during the broadcast")
+}
+
 // The bots start on different days of the week, and are watched for their first four weeks.
 func TestUsualGapsInEventsRaiseFewFalseAlarms(t *testing.T) {
 	if !fullRun {

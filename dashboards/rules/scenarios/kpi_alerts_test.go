@@ -24,7 +24,7 @@ var kpiScenarios = append(worseThanUsual(), []scenario{
 		inputs: handovers(120, 0.1, 0.6),
 	}.fixedHandovers(),
 	scenario{
-		rule: "BotHandoverRateHigh", variant: "1d", lasts: 12 * hour, step: 15 * minute, chart: above("rate ($smoothing)", thresholdLine),
+		rule: "BotHandoverRateHigh", variant: "1d", lasts: 12 * hour, step: 15 * minute, chart: above("rate ($trailing)", thresholdLine),
 		inputs: handovers(3, 0.1, 0.6),
 	}.fixedHandovers(),
 	{

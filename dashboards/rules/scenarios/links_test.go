@@ -221,6 +221,9 @@ func (b browser) requireProblemVisible(t *testing.T, address string, longest tim
 			selected[v.Name] = value
 		}
 	}
+	window := grafanatest.TrailingWindow(t, d, dashboards.View{Range: length, End: b.now}, selected, b.history)
+	selected["trailing"] = model.Duration(window).String()
+
 	var lines []line
 	for at := range d.Panels {
 		p := &d.Panels[at]

@@ -121,7 +121,7 @@ const (
 	thresholdLine = "threshold"
 	lastWeekLine  = "last week"
 	usualLine     = "usual"
-	latestDot     = "last $smoothing"
+	latestDot     = "last $trailing"
 	zeroLine      = "zero"
 	ownStart      = "its own first point"
 )

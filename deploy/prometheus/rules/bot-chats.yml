@@ -27,9 +27,7 @@ groups:
             In the last 10 minutes, users wrote, but the bot did not respond to any message. The threshold is 20 user messages.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-            {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time())) - 600`
-            $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            --from=3h
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
       # Fires if the bot has not responded for 45m.
@@ -56,9 +54,7 @@ groups:
             In the last 45 minutes, users wrote, but the bot did not respond to any message. The threshold is 15 user messages.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-            {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time())) - 2700`
-            $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            --from=3h
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=45m&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
       # Fires if the bot has not responded for 1d.
@@ -81,9 +77,7 @@ groups:
             In the last day, users wrote, but the bot did not respond to any message. The threshold is 5 user messages.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-            {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time()))
-            - 86400` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            --from=2d
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
       # Fires if the p90 response time in the last 10m is above 10s.
@@ -101,13 +95,10 @@ groups:
             Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 response time was {{ if ge $value 60.0 }}at least {{ end }}{{ $value | humanizeDuration }} in
             the last 10 minutes (threshold 10 seconds).
           description: >-
-            Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ $value | humanizeDuration }} for about
-            10% of responses.
+            Users are waiting too long for the bot to respond. About 10% of the responses took even longer.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotAnswersSlow --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-            {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotAnswersSlow"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time()))
-            - 600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            --from=3h
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
       # Fires if the fallback rate is higher than usual, unless LLM errors explain it.
@@ -145,8 +136,11 @@ groups:
             To find the cause, run: bot-exporter why BotFallbackRateHigh --bot={{ urlquery $labels.bot }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"} > 0)`
             $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+          dashboard_url: >-
+            http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+            {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"} > 0) - 10800`
+            $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }}{{ printf "%.0f" .Value }}000&var-incident=fallback
+            {{- else }}now-1d{{ end }}&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
       # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, and keeps firing until its recent value is below 17%.
       # The threshold does not apply to a detected incident, or if very few chats raise the rate.
@@ -177,10 +171,7 @@ groups:
           description: >-
             A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
-            To find the cause, run: bot-exporter why BotFallbackRateHigh --bot={{ urlquery $labels.bot }}
-            {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotFallbackRateHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-            or vector(time())) - 3600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            To find the cause, run: bot-exporter why BotFallbackRateHigh --bot={{ urlquery $labels.bot }} --from=3h
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
       # Fires if the abandonment rate is higher than usual, unless LLM errors explain it.
@@ -219,8 +210,11 @@ groups:
             To find the cause, run: bot-exporter why BotChatsAbandoned --bot={{ urlquery $labels.bot }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"} > 0)`
             $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+          dashboard_url: >-
+            http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+            {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"} > 0) - 10800`
+            $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }}{{ printf "%.0f" .Value }}000&var-incident=abandonment
+            {{- else }}now-1d{{ end }}&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
       # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and keeps firing until its recent value is below 25.5%.
       # The threshold does not apply to a detected incident.
@@ -246,9 +240,6 @@ groups:
             A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a
             user message or a handover) are included.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
-            To find the cause, run: bot-exporter why BotChatsAbandoned --bot={{ urlquery $labels.bot }}
-            {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotChatsAbandoned"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-            or vector(time())) - 21600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            To find the cause, run: bot-exporter why BotChatsAbandoned --bot={{ urlquery $labels.bot }} --from=12h
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-12h&var-smoothing=6h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md

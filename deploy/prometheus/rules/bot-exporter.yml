@@ -23,8 +23,7 @@ groups:
         annotations:
           summary: 'Prometheus cannot scrape any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}: KPIs are missing, and KPI alerts cannot fire.'
           description: >-
-            Prometheus is getting no metrics from any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}. The exporters may be down,
-            restarting repeatedly or unreachable.
+            Prometheus is getting no metrics from any exporter. They may be down, restarting repeatedly or unreachable.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterDown.md
@@ -38,9 +37,7 @@ groups:
         annotations:
           summary: 'No exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} has been ready for 10 minutes: KPIs are missing or not updating.'
           description: >-
-            Every exporter of
-            {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is connecting to NATS, catching up with the stream, or unable
-            to use the stream. New KPI alerts cannot fire until an exporter is ready.
+            Every exporter is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterNotReady.md
@@ -59,7 +56,7 @@ groups:
         annotations:
           summary: 'The receiver of job {{ $labels.job }} is not accepting events: events that bots send over HTTP are missing from the KPIs.'
           description: >-
-            Either Prometheus cannot scrape the receiver of job {{ $labels.job }}, or the receiver is failing to store any events in NATS.
+            Either Prometheus cannot scrape the receiver, or the receiver is failing to store any events in NATS.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
@@ -100,8 +97,7 @@ groups:
         annotations:
           summary: 'Job {{ $labels.job }}: no exporter is ready for {{ $value }} of its partitions, so KPIs are too low.'
           description: >-
-            The events of job {{ $labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready
-            exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.
+            The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionMissing.md
@@ -123,8 +119,7 @@ groups:
         annotations:
           summary: 'Job {{ $labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.'
           description: >-
-            The exporters of job {{ $labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others
-            may be counted twice.
+            The exporters have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionsMixed.md
@@ -155,8 +150,8 @@ groups:
         annotations:
           summary: 'Job {{ $labels.job }}: dashboards and alerts are adding up {{ $value }} replicas, so KPIs are too high.'
           description: >-
-            Job {{ $labels.job }} has {{ $value }} targets that appear to count the same stream. To count each event once, add the labels in which they differ to
-            replica_labels, and regenerate the rules and dashboards.
+            Several targets appear to count the same stream. To count each event once, add the labels in which they differ to replica_labels, and regenerate the
+            rules and dashboards.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedTwice.md
@@ -174,9 +169,8 @@ groups:
             {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} lost its saved counters and recounted the stream: totals that
             span the restart may be far too high.
           description: >-
-            In the last day, exporter {{ $labels.instance }} of
-            {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} started counting from a different first event than before. Its
-            counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.
+            In the last day, the exporter started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a
+            counter reset, so it adds the recounted events a second time.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedAnew.md
@@ -263,8 +257,8 @@ groups:
         annotations:
           summary: 'Job {{ $labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.'
           description: >-
-            Replicas of job {{ $labels.job }} had different states after processing stream message {{ $value }}. Their states should be identical, because they
-            use the same stream, configuration and pseudonymization key.
+            The replicas had different states after processing stream message {{ $value }}. Their states should be identical, because they use the same stream,
+            configuration and pseudonymization key.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReplicasDiverged.md
@@ -400,8 +394,8 @@ groups:
         annotations:
           summary: 'Job {{ $labels.job }}: the oldest unprocessed span is {{ $value | humanizeDuration }} old (threshold 2 minutes), so chats from traces are counted late.'
           description: >-
-            The receivers of job {{ $labels.job }} have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span
-            stream deletes these spans before they are processed, their chats are lost.
+            The receivers have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span stream deletes these spans
+            before they are processed, their chats are lost.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLagging.md
@@ -419,8 +413,8 @@ groups:
         annotations:
           summary: 'Job {{ $labels.job }}: accepted spans were lost, so chats from traces are missing from the KPIs.'
           description: >-
-            The receivers of job {{ $labels.job }} lost messages from the span stream (about {{ $value | printf "%.0f" }} in the last hour). Each message can hold
-            several spans. The KPIs for this period will stay too low.
+            The receivers lost messages from the span stream (about {{ $value | printf "%.0f" }} in the last hour). Each message can hold several spans. The KPIs
+            for this period will stay too low.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLostSpans.md

@@ -44,8 +44,11 @@ groups:
             To find the cause, run: bot-exporter why BotHandoverRateHigh --bot={{ urlquery $labels.bot }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"} > 0)`
             $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+          dashboard_url: >-
+            http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+            {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"} > 0) - 10800`
+            $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }}{{ printf "%.0f" .Value }}000&var-incident=handover
+            {{- else }}now-1d{{ end }}&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
       # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, and the count in 1h is beyond chance (20% of the chats plus 15).
       # The threshold does not apply to a detected incident, or to a bot that usually reaches 24% or is new and below 85%.
@@ -72,10 +75,7 @@ groups:
           description: >-
             Users ask for a human agent in a high percentage of chats.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
-            To find the cause, run: bot-exporter why BotHandoverRateHigh --bot={{ urlquery $labels.bot }}
-            {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotHandoverRateHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-            or vector(time())) - 86400` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            To find the cause, run: bot-exporter why BotHandoverRateHigh --bot={{ urlquery $labels.bot }} --from=1d
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&var-smoothing=1h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
       # Fires if handovers have almost stopped, unless LLM errors explain it.
@@ -108,15 +108,23 @@ groups:
             To find the cause, run: bot-exporter why BotHandoverFell --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="down"} > 0)`
             $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="down"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+          dashboard_url: >-
+            http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+            {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="down"} > 0) - 10800`
+            $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }}{{ printf "%.0f" .Value }}000&var-incident=handover
+            {{- else }}now-1d{{ end }}&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
       # Fires if the p75 handover wait time in the last 1h is above 5m.
-      # Waits do not count just after the help desk has opened as usual, or after an outage that has alerted.
+      # The longer window is for a desk with few acceptances. A known backlog does not count.
       - alert: BotHandoverWaitLong
         expr: |-
           histogram_quantile(0.75, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_handover_wait_seconds_bucket[1h]))) > 300
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1h])) >= 20
+          and (
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1h])) >= 20
+            or histogram_quantile(0.75, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_handover_wait_seconds_bucket[4h]))) > 300
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[4h])) >= 20
+            unless on (cluster, namespace, job, bot, channel) avg_over_time(bot_threshold_applies{kpi="acceptances"}[4h]) < 0.5
+          )
           unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="acceptances"}[1h]) == 0
           unless on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotHandoverWaitLong",alertstate="firing",window="now",severity="warning"}[1h])
         for: 20m
@@ -129,13 +137,10 @@ groups:
             Bot {{ $labels.bot }} on {{ $labels.channel }}: the p75 handover wait time was {{ if ge $value 3600.0 }}at least {{ end }}{{ $value | humanizeDuration }}
             in the last hour (threshold 5 minutes).
           description: >-
-            Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ $value | humanizeDuration }} for about 25%
-            of accepted handover requests.
+            Users are waiting too long for a human agent. About 25% of the accepted handover requests took even longer.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotHandoverWaitLong --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-            {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotHandoverWaitLong"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-            or vector(time())) - 3600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            --from=3h
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
       # Fires if a user has waited longer than 10m for a human agent.
@@ -157,11 +162,9 @@ groups:
         annotations:
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: a user has been waiting {{ $value | humanizeDuration }} for a human agent (threshold 10 minutes).'
           description: >-
-            No human agent has accepted a handover request from bot {{ $labels.bot }} on {{ $labels.channel }} in the last 30 minutes, although human agents are
-            usually on duty at this time.
+            No human agent has accepted a handover request in the last 30 minutes, although human agents are usually on duty at this time.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotHandoverWaitLong --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
       # Fires if the missed handover rate in the last 1d is above 50%.
@@ -194,9 +197,7 @@ groups:
             agent joined. The rate over the last 6 hours shows no recovery.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotHandoverUnanswered --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-            {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotHandoverUnanswered"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-            or vector(time())) - 86400` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            --from=2d
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverUnanswered.md
       # Fires if hardly any handovers have been accepted, unless another incident explains it.
@@ -220,6 +221,8 @@ groups:
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
             {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f" }}
             since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} are usual{{ end }}.
-          description: 'Events that usually follow the bot''s chats have stopped.{{ with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}'
+          description: >-
+            Users who ask for a human agent are probably waiting in vain.
+            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md

@@ -39,8 +39,11 @@ groups:
             To find the cause, run: bot-exporter why BotModelErrorsHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"} > 0)`
             $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+          dashboard_url: >-
+            http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+            {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"} > 0) - 10800`
+            $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }}{{ printf "%.0f" .Value }}000&var-incident=llm_errors
+            {{- else }}now-1d{{ end }}&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
       # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and keeps firing until its recent value is below 8.5%.
       # The threshold does not apply to a detected incident, or if very few chats raise the rate.
@@ -75,9 +78,7 @@ groups:
             or 0 * sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m]))) > 0)` $subject | query }}
             {{- with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotModelErrorsHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-            {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotModelErrorsHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-            or vector(time())) - 21600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            --from=6h
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-6h&var-smoothing=15m&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
       # Fires if the LLM cost in the last 1d is unusually high.
@@ -100,9 +101,7 @@ groups:
         annotations:
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: LLM calls cost {{ $value | printf "%.2f" }} {{ $labels.currency }} in the last day, more than 2 times the usual cost.'
           description: >-
-            The threshold for bot {{ $labels.bot }} on {{ $labels.channel }} is 2 times the usual cost, plus 5 {{ $labels.currency }}. The usual cost is the
-            higher of two amounts: the cost in the same period last week, and last week's cost per chat times the current number of chats. The bot may be making
-            more LLM calls, or using more tokens per call.
+            The threshold is 2 times the usual cost, plus 5 {{ $labels.currency }}. The bot may be making more LLM calls, or using more tokens per call.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             {{- $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
             {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
@@ -110,9 +109,7 @@ groups:
             or 0 * sum by (model) (increase(bot_llm_cost_total{%[1]s}[1d]))) > 0)` $subject | query }}
             {{- with . | first | label "model" }} Compared with yesterday, the cost increased most for the model "{{ . }}".{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotModelCostHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-            {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotModelCostHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time()))
-            - 86400` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            --from=2d
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelCostHigh.md
       # Fires if hardly any LLM calls have been reported, unless another incident explains it.
@@ -136,6 +133,8 @@ groups:
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
             {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f" }}
             since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} are usual{{ end }}.
-          description: 'Events that usually follow the bot''s chats have stopped.{{ with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}'
+          description: >-
+            Users may be getting answers without the LLM. If the answers are normal, only its errors and costs go unreported.
+            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md

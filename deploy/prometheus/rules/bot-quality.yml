@@ -32,9 +32,7 @@ groups:
             previous week, plus 5 percentage points.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotBlocksAboveLastWeek --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-            {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotBlocksAboveLastWeek"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-            or vector(time())) - 3600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            --from=3h
           dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
       # Fires if the average score is higher or lower than usual, unless LLM errors explain it.
@@ -76,6 +74,9 @@ groups:
             To find the cause, run: bot-exporter why BotEvaluationScoreDropped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"} > 0)`
             $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+          dashboard_url: >-
+            http://localhost:3000/d/bot-quality?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+            {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"} > 0) - 10800`
+            $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator | query }}{{ printf "%.0f" .Value }}000&var-incident=evaluation_score
+            {{- else }}now-1d{{ end }}&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md

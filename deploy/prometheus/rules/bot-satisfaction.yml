@@ -29,13 +29,10 @@ groups:
         annotations:
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5 (threshold 3.5).'
           description: >-
-            In the last 7 days, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in
-            customer satisfaction (CSAT) surveys.
+            In the last 7 days, users gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotCSATLow --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-            {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotCSATLow"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time()))
-            - 604800` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            --from=14d
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-14d&var-smoothing=7d&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
       # Fires if the average CSAT rating is lower than usual, unless LLM errors explain it.
@@ -71,8 +68,11 @@ groups:
             To find the cause, run: bot-exporter why BotCSATDropped --bot={{ urlquery $labels.bot }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"} > 0)`
             $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+          dashboard_url: >-
+            http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+            {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"} > 0) - 10800`
+            $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }}{{ printf "%.0f" .Value }}000&var-incident=csat
+            {{- else }}now-1d{{ end }}&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
       # Fires if the survey response rate in the last 1d is below 50% of the rate in the 7d before.
       # The threshold does not apply once missing ratings have returned.
@@ -95,13 +95,10 @@ groups:
             Bot {{ $labels.bot }} on {{ $labels.channel }}: the survey response rate fell to {{ $value | printf "%.2g" | humanizePercentage }}, which is less than
             50% of its earlier value.
           description: >-
-            In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} answered {{ $value | printf "%.2g" | humanizePercentage }} of the
-            satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.
+            In the last day, users answered far fewer of the satisfaction surveys that they were shown than in the previous 7 days, so the survey may be broken.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotCSATResponseCollapsed --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-            {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotCSATResponseCollapsed"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-            or vector(time())) - 86400` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            --from=2d
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATResponseCollapsed.md
       # Fires if hardly any CSAT ratings have arrived, unless another incident explains it.
@@ -125,6 +122,8 @@ groups:
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
             {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f" }}
             since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} are usual{{ end }}.
-          description: 'Events that usually follow the bot''s chats have stopped.{{ with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}'
+          description: >-
+            Users can still chat, but they may not get the survey, or their ratings are lost.
+            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md

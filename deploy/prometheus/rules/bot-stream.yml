@@ -18,8 +18,7 @@ groups:
             Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 event delay was {{ if ge $value 86400.0 }}at least {{ end }}{{ $value | humanizeDuration }} in
             the last 15 minutes (threshold 15 minutes).
           description: >-
-            Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than
-            {{ $value | humanizeDuration }} for about 10% of events.
+            Events reach the NATS stream long after they happen, so the KPIs are out of date. About 10% of the events took even longer.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
@@ -36,7 +35,7 @@ groups:
         annotations:
           summary: 'Job {{ $labels.job }}: the exporter rejected all {{ $value | printf "%.0f" }} messages in the last 10 minutes, so no events are being counted.'
           description: >-
-            Messages are arriving on the NATS stream of job {{ $labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.
+            Messages are arriving on the NATS stream, but none of them is a valid event. The threshold is 20 rejected messages.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsAllRejected.md
@@ -80,7 +79,7 @@ groups:
         annotations:
           summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
           description: >-
-            The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.
+            The events in the deleted messages cannot be counted, so the KPIs for this period will stay too low.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
@@ -97,7 +96,7 @@ groups:
             Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ if index $labels "setting" }}possibly only on other subjects
             {{- else }}{{ $value | printf "%.0f" }} in the last hour{{ end }}).
           description: >-
-            The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.
+            The events in the deleted messages cannot be counted, so the KPIs for this period will stay too low.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md

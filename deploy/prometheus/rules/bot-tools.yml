@@ -35,8 +35,11 @@ groups:
             To find the cause, run: bot-exporter why BotToolErrorsHigh --bot={{ urlquery $labels.bot }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"} > 0)`
             $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+          dashboard_url: >-
+            http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+            {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"} > 0) - 10800`
+            $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool | query }}{{ printf "%.0f" .Value }}000&var-incident=tool_errors
+            {{- else }}now-1d{{ end }}&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
       # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and keeps firing until its recent value is below 17%.
       # The threshold does not apply to a detected incident, or if very few chats raise the rate.
@@ -61,10 +64,6 @@ groups:
           description: >-
             A high percentage of the calls to one tool fail.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
-            To find the cause, run: bot-exporter why BotToolErrorsHigh --bot={{ urlquery $labels.bot }}
-            {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,alertname="BotToolErrorsHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-            or vector(time())) - 3600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool $labels.cluster | query }}
-            --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            To find the cause, run: bot-exporter why BotToolErrorsHigh --bot={{ urlquery $labels.bot }} --from=3h
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md

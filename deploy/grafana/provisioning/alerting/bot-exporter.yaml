@@ -254,7 +254,12 @@ groups:
                 uid: prometheus
               expr: |-
                 histogram_quantile(0.75, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_handover_wait_seconds_bucket[1h]))) > 300
-                and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1h])) >= 20
+                and (
+                  sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1h])) >= 20
+                  or histogram_quantile(0.75, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_handover_wait_seconds_bucket[4h]))) > 300
+                  and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[4h])) >= 20
+                  unless on (cluster, namespace, job, bot, channel) avg_over_time(bot_threshold_applies{kpi="acceptances"}[4h]) < 0.5
+                )
                 unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="acceptances"}[1h]) == 0
                 unless on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotHandoverWaitLong",alertstate="firing",window="now",severity="warning"}[1h])
               instant: true
@@ -303,8 +308,7 @@ groups:
             {{ with .Values.B }}{{ if ge .Value 3600.0 }}at least {{ end }}{{ end }}
             {{- with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last hour (threshold 5 minutes).
           description: >-
-            Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than
-            {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 25% of accepted handover requests.
+            Users are waiting too long for a human agent. About 25% of the accepted handover requests took even longer.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-handover
@@ -380,8 +384,7 @@ groups:
             Bot {{ .Labels.bot }} on {{ .Labels.channel }}: a user has been waiting
             {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for a human agent (threshold 10 minutes).
           description: >-
-            No human agent has accepted a handover request from bot {{ .Labels.bot }} on {{ .Labels.channel }} in the last 30 minutes, although human agents are
-            usually on duty at this time.
+            No human agent has accepted a handover request in the last 30 minutes, although human agents are usually on duty at this time.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-handover
@@ -540,7 +543,7 @@ groups:
         annotations:
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: hardly any handovers have been accepted.'
           description: >-
-            Events that usually follow the bot's chats have stopped.
+            Users who ask for a human agent are probably waiting in vain.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-handover
@@ -852,8 +855,7 @@ groups:
             {{ with .Values.B }}{{ if ge .Value 60.0 }}at least {{ end }}{{ end }}
             {{- with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last 10 minutes (threshold 10 seconds).
           description: >-
-            Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than
-            {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of responses.
+            Users are waiting too long for the bot to respond. About 10% of the responses took even longer.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-chats
@@ -1504,7 +1506,7 @@ groups:
         annotations:
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating is {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 (threshold 3.5).'
           description: >-
-            In the last 7 days, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of
+            In the last 7 days, users gave an average rating of
             {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
@@ -1655,9 +1657,7 @@ groups:
             Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the survey response rate fell to
             {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is less than 50% of its earlier value.
           description: >-
-            In the last day, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} answered
-            {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the satisfaction surveys that they were shown. That is far less than
-            in the previous 7 days, so the survey may be broken.
+            In the last day, users answered far fewer of the satisfaction surveys that they were shown than in the previous 7 days, so the survey may be broken.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-satisfaction
@@ -1729,7 +1729,7 @@ groups:
         annotations:
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: hardly any CSAT ratings have arrived.'
           description: >-
-            Events that usually follow the bot's chats have stopped.
+            Users can still chat, but they may not get the survey, or their ratings are lost.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-satisfaction
@@ -2375,9 +2375,7 @@ groups:
             Bot {{ .Labels.bot }} on {{ .Labels.channel }}: LLM calls cost
             {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} {{ .Labels.currency }} in the last day, more than 2 times the usual cost.
           description: >-
-            The threshold for bot {{ .Labels.bot }} on {{ .Labels.channel }} is 2 times the usual cost, plus 5 {{ .Labels.currency }}. The usual cost is the
-            higher of two amounts: the cost in the same period last week, and last week's cost per chat times the current number of chats. The bot may be making
-            more LLM calls, or using more tokens per call.
+            The threshold is 2 times the usual cost, plus 5 {{ .Labels.currency }}. The bot may be making more LLM calls, or using more tokens per call.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-llm
@@ -2449,7 +2447,7 @@ groups:
         annotations:
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: hardly any LLM calls have been reported.'
           description: >-
-            Events that usually follow the bot's chats have stopped.
+            Users may be getting answers without the LLM. If the answers are normal, only its errors and costs go unreported.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-llm
@@ -2862,8 +2860,7 @@ groups:
             {{ with .Values.B }}{{ if ge .Value 86400.0 }}at least {{ end }}{{ end }}
             {{- with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last 15 minutes (threshold 15 minutes).
           description: >-
-            Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than
-            {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of events.
+            Events reach the NATS stream long after they happen, so the KPIs are out of date. About 10% of the events took even longer.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
@@ -2933,7 +2930,7 @@ groups:
         annotations:
           summary: 'Job {{ .Labels.job }}: the exporter rejected all {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages in the last 10 minutes, so no events are being counted.'
           description: >-
-            Messages are arriving on the NATS stream of job {{ .Labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.
+            Messages are arriving on the NATS stream, but none of them is a valid event. The threshold is 20 rejected messages.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
@@ -3085,7 +3082,7 @@ groups:
         annotations:
           summary: 'Job {{ .Labels.job }}: the NATS stream deleted messages before the exporter read them ({{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour).'
           description: >-
-            The events in the deleted messages cannot be counted, so the KPIs of job {{ .Labels.job }} for this period will stay too low.
+            The events in the deleted messages cannot be counted, so the KPIs for this period will stay too low.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
@@ -3157,7 +3154,7 @@ groups:
             {{- else }}
             {{- with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour{{ end }}).
           description: >-
-            The events in the deleted messages cannot be counted, so the KPIs of job {{ .Labels.job }} for this period will stay too low.
+            The events in the deleted messages cannot be counted, so the KPIs for this period will stay too low.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
@@ -3300,8 +3297,7 @@ groups:
         annotations:
           summary: 'Prometheus cannot scrape any exporter{{ if index .Labels "job" }} of job {{ index .Labels "job" }}{{ end }}: KPIs are missing, and KPI alerts cannot fire.'
           description: >-
-            Prometheus is getting no metrics from any exporter{{ if index .Labels "job" }} of job {{ index .Labels "job" }}{{ end }}. The exporters may be down,
-            restarting repeatedly or unreachable.
+            Prometheus is getting no metrics from any exporter. They may be down, restarting repeatedly or unreachable.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
@@ -3368,9 +3364,7 @@ groups:
         annotations:
           summary: 'No exporter of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} has been ready for 10 minutes: KPIs are missing or not updating.'
           description: >-
-            Every exporter of
-            {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} is connecting to NATS, catching up with the stream, or unable
-            to use the stream. New KPI alerts cannot fire until an exporter is ready.
+            Every exporter is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
@@ -3442,7 +3436,7 @@ groups:
         annotations:
           summary: 'The receiver of job {{ .Labels.job }} is not accepting events: events that bots send over HTTP are missing from the KPIs.'
           description: >-
-            Either Prometheus cannot scrape the receiver of job {{ .Labels.job }}, or the receiver is failing to store any events in NATS.
+            Either Prometheus cannot scrape the receiver, or the receiver is failing to store any events in NATS.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
@@ -3589,8 +3583,7 @@ groups:
         annotations:
           summary: 'Job {{ .Labels.job }}: no exporter is ready for {{ with .Values.B }}{{ .Value }}{{ end }} of its partitions, so KPIs are too low.'
           description: >-
-            The events of job {{ .Labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready
-            exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.
+            The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
@@ -3665,8 +3658,7 @@ groups:
         annotations:
           summary: 'Job {{ .Labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.'
           description: >-
-            The exporters of job {{ .Labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others
-            may be counted twice.
+            The exporters have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
@@ -3806,9 +3798,8 @@ groups:
         annotations:
           summary: 'Job {{ .Labels.job }}: dashboards and alerts are adding up {{ with .Values.B }}{{ .Value }}{{ end }} replicas, so KPIs are too high.'
           description: >-
-            Job {{ .Labels.job }} has
-            {{ with .Values.B }}{{ .Value }}{{ end }} targets that appear to count the same stream. To count each event once, add the labels in which they differ
-            to replica_labels, and regenerate the rules and dashboards.
+            Several targets appear to count the same stream. To count each event once, add the labels in which they differ to replica_labels, and regenerate the
+            rules and dashboards.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
@@ -3880,9 +3871,8 @@ groups:
             {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} lost its saved counters and recounted the stream: totals that
             span the restart may be far too high.
           description: >-
-            In the last day, exporter {{ .Labels.instance }} of
-            {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} started counting from a different first event than before. Its
-            counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.
+            In the last day, the exporter started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a
+            counter reset, so it adds the recounted events a second time.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
@@ -4236,7 +4226,7 @@ groups:
         annotations:
           summary: 'Job {{ .Labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.'
           description: >-
-            Replicas of job {{ .Labels.job }} had different states after processing stream message
+            The replicas had different states after processing stream message
             {{ with .Values.B }}{{ .Value }}{{ end }}. Their states should be identical, because they use the same stream, configuration and pseudonymization key.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
@@ -4798,8 +4788,8 @@ groups:
             Job {{ .Labels.job }}: the oldest unprocessed span is
             {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} old (threshold 2 minutes), so chats from traces are counted late.
           description: >-
-            The receivers of job {{ .Labels.job }} have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span
-            stream deletes these spans before they are processed, their chats are lost.
+            The receivers have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span stream deletes these spans
+            before they are processed, their chats are lost.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter
@@ -4871,7 +4861,7 @@ groups:
         annotations:
           summary: 'Job {{ .Labels.job }}: accepted spans were lost, so chats from traces are missing from the KPIs.'
           description: >-
-            The receivers of job {{ .Labels.job }} lost messages from the span stream (about
+            The receivers lost messages from the span stream (about
             {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour). Each message can hold several spans. The KPIs for this period will stay
             too low.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}

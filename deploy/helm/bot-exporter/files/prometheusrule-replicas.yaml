@@ -51,8 +51,11 @@ spec:
               To find the cause, run: bot-exporter why BotHandoverRateHigh --bot={{ urlquery $labels.bot }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"} > 0)`
               $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+            dashboard_url: >-
+              http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+              {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"} > 0) - 10800`
+              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }}{{ printf "%.0f" .Value }}000&var-incident=handover
+              {{- else }}now-1d{{ end }}&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
         # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, and the count in 1h is beyond chance (20% of the chats plus 15).
         # The threshold does not apply to a detected incident, or to a bot that usually reaches 24% or is new and below 85%.
@@ -79,10 +82,7 @@ spec:
             description: >-
               Users ask for a human agent in a high percentage of chats.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
-              To find the cause, run: bot-exporter why BotHandoverRateHigh --bot={{ urlquery $labels.bot }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotHandoverRateHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-              or vector(time())) - 86400` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              To find the cause, run: bot-exporter why BotHandoverRateHigh --bot={{ urlquery $labels.bot }} --from=1d
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
         # Fires if handovers have almost stopped, unless LLM errors explain it.
@@ -115,15 +115,23 @@ spec:
               To find the cause, run: bot-exporter why BotHandoverFell --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="down"} > 0)`
               $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="down"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+            dashboard_url: >-
+              http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+              {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="down"} > 0) - 10800`
+              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }}{{ printf "%.0f" .Value }}000&var-incident=handover
+              {{- else }}now-1d{{ end }}&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
         # Fires if the p75 handover wait time in the last 1h is above 5m.
-        # Waits do not count just after the help desk has opened as usual, or after an outage that has alerted.
+        # The longer window is for a desk with few acceptances. A known backlog does not count.
         - alert: BotHandoverWaitLong
           expr: |-
             histogram_quantile(0.75, sum by (cluster, namespace, job, bot, channel, le) (max without (instance, pod) (increase(bot_handover_wait_seconds_bucket[1h])))) > 300
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[1h]))) >= 20
+            and (
+              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[1h]))) >= 20
+              or histogram_quantile(0.75, sum by (cluster, namespace, job, bot, channel, le) (max without (instance, pod) (increase(bot_handover_wait_seconds_bucket[4h])))) > 300
+              and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_requests_total{via="takeover"}[4h]))) >= 20
+              unless on (cluster, namespace, job, bot, channel) avg_over_time(bot_threshold_applies{kpi="acceptances"}[4h]) < 0.5
+            )
             unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="acceptances"}[1h]) == 0
             unless on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotHandoverWaitLong",alertstate="firing",window="now",severity="warning"}[1h])
           for: 20m
@@ -136,13 +144,10 @@ spec:
               Bot {{ $labels.bot }} on {{ $labels.channel }}: the p75 handover wait time was {{ if ge $value 3600.0 }}at least {{ end }}{{ $value | humanizeDuration }}
               in the last hour (threshold 5 minutes).
             description: >-
-              Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ $value | humanizeDuration }} for about 25%
-              of accepted handover requests.
+              Users are waiting too long for a human agent. About 25% of the accepted handover requests took even longer.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotHandoverWaitLong --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotHandoverWaitLong"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-              or vector(time())) - 3600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              --from=3h
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
         # Fires if a user has waited longer than 10m for a human agent.
@@ -164,11 +169,9 @@ spec:
           annotations:
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: a user has been waiting {{ $value | humanizeDuration }} for a human agent (threshold 10 minutes).'
             description: >-
-              No human agent has accepted a handover request from bot {{ $labels.bot }} on {{ $labels.channel }} in the last 30 minutes, although human agents are
-              usually on duty at this time.
+              No human agent has accepted a handover request in the last 30 minutes, although human agents are usually on duty at this time.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotHandoverWaitLong --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
         # Fires if the missed handover rate in the last 1d is above 50%.
@@ -209,9 +212,7 @@ spec:
               agent joined. The rate over the last 6 hours shows no recovery.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotHandoverUnanswered --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotHandoverUnanswered"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-              or vector(time())) - 86400` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              --from=2d
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverUnanswered.md
         # Fires if hardly any handovers have been accepted, unless another incident explains it.
@@ -235,7 +236,9 @@ spec:
               {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
               {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f" }}
               since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} are usual{{ end }}.
-            description: 'Events that usually follow the bot''s chats have stopped.{{ with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}'
+            description: >-
+              Users who ask for a human agent are probably waiting in vain.
+              {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md
     - name: bot-chats.alerts
@@ -265,9 +268,7 @@ spec:
               In the last 10 minutes, users wrote, but the bot did not respond to any message. The threshold is 20 user messages.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time())) - 600`
-              $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              --from=3h
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
         # Fires if the bot has not responded for 45m.
@@ -294,9 +295,7 @@ spec:
               In the last 45 minutes, users wrote, but the bot did not respond to any message. The threshold is 15 user messages.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time())) - 2700`
-              $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              --from=3h
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=45m&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
         # Fires if the bot has not responded for 1d.
@@ -319,9 +318,7 @@ spec:
               In the last day, users wrote, but the bot did not respond to any message. The threshold is 5 user messages.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotSilent"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time()))
-              - 86400` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              --from=2d
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
         # Fires if the p90 response time in the last 10m is above 10s.
@@ -339,13 +336,10 @@ spec:
               Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 response time was {{ if ge $value 60.0 }}at least {{ end }}{{ $value | humanizeDuration }} in
               the last 10 minutes (threshold 10 seconds).
             description: >-
-              Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ $value | humanizeDuration }} for about
-              10% of responses.
+              Users are waiting too long for the bot to respond. About 10% of the responses took even longer.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotAnswersSlow --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotAnswersSlow"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time()))
-              - 600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              --from=3h
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
         # Fires if the fallback rate is higher than usual, unless LLM errors explain it.
@@ -383,8 +377,11 @@ spec:
               To find the cause, run: bot-exporter why BotFallbackRateHigh --bot={{ urlquery $labels.bot }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"} > 0)`
               $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+            dashboard_url: >-
+              http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+              {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"} > 0) - 10800`
+              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }}{{ printf "%.0f" .Value }}000&var-incident=fallback
+              {{- else }}now-1d{{ end }}&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
         # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, and keeps firing until its recent value is below 17%.
         # The threshold does not apply to a detected incident, or if very few chats raise the rate.
@@ -415,10 +412,7 @@ spec:
             description: >-
               A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
-              To find the cause, run: bot-exporter why BotFallbackRateHigh --bot={{ urlquery $labels.bot }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotFallbackRateHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-              or vector(time())) - 3600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              To find the cause, run: bot-exporter why BotFallbackRateHigh --bot={{ urlquery $labels.bot }} --from=3h
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
         # Fires if the abandonment rate is higher than usual, unless LLM errors explain it.
@@ -457,8 +451,11 @@ spec:
               To find the cause, run: bot-exporter why BotChatsAbandoned --bot={{ urlquery $labels.bot }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"} > 0)`
               $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+            dashboard_url: >-
+              http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+              {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"} > 0) - 10800`
+              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }}{{ printf "%.0f" .Value }}000&var-incident=abandonment
+              {{- else }}now-1d{{ end }}&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
         # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and keeps firing until its recent value is below 25.5%.
         # The threshold does not apply to a detected incident.
@@ -484,10 +481,7 @@ spec:
               A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a
               user message or a handover) are included.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
-              To find the cause, run: bot-exporter why BotChatsAbandoned --bot={{ urlquery $labels.bot }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotChatsAbandoned"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-              or vector(time())) - 21600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              To find the cause, run: bot-exporter why BotChatsAbandoned --bot={{ urlquery $labels.bot }} --from=12h
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-12h&var-smoothing=6h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
     - name: bot-segments.alerts
@@ -534,8 +528,11 @@ spec:
               {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,segment=%q,outcome=%q,kpi="segment_outcome"} > 0)`
               $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome | query }}
               --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&var-segment={{ urlquery $labels.segment }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,segment=%q,outcome=%q,kpi="segment_outcome"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+            dashboard_url: >-
+              http://localhost:3000/d/bot-segments?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&var-segment={{ urlquery $labels.segment }}&from=
+              {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,segment=%q,outcome=%q,kpi="segment_outcome"} > 0) - 10800`
+              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome | query }}{{ printf "%.0f" .Value }}000&var-incident=segment_outcome
+              {{- else }}now-1d{{ end }}&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
     - name: bot-feedback.alerts
       interval: 1m
@@ -581,8 +578,11 @@ spec:
               To find the cause, run: bot-exporter why BotNegativeFeedbackHigh --bot={{ urlquery $labels.bot }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"} > 0)`
               $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+            dashboard_url: >-
+              http://localhost:3000/d/bot-feedback?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+              {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"} > 0) - 10800`
+              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }}{{ printf "%.0f" .Value }}000&var-incident=negative_feedback
+              {{- else }}now-1d{{ end }}&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
         # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, and keeps firing until its recent value is below 34%.
         # The threshold does not apply to a detected incident, or if very few chats raise the rate.
@@ -607,10 +607,7 @@ spec:
             description: >-
               A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
-              To find the cause, run: bot-exporter why BotNegativeFeedbackHigh --bot={{ urlquery $labels.bot }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotNegativeFeedbackHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-              or vector(time())) - 86400` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              To find the cause, run: bot-exporter why BotNegativeFeedbackHigh --bot={{ urlquery $labels.bot }} --from=2d
             dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
     - name: bot-satisfaction.alerts
@@ -642,13 +639,10 @@ spec:
           annotations:
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5 (threshold 3.5).'
             description: >-
-              In the last 7 days, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in
-              customer satisfaction (CSAT) surveys.
+              In the last 7 days, users gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotCSATLow --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotCSATLow"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time()))
-              - 604800` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              --from=14d
             dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-14d&var-smoothing=7d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
         # Fires if the average CSAT rating is lower than usual, unless LLM errors explain it.
@@ -686,8 +680,11 @@ spec:
               To find the cause, run: bot-exporter why BotCSATDropped --bot={{ urlquery $labels.bot }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"} > 0)`
               $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+            dashboard_url: >-
+              http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+              {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"} > 0) - 10800`
+              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }}{{ printf "%.0f" .Value }}000&var-incident=csat
+              {{- else }}now-1d{{ end }}&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
         # Fires if the survey response rate in the last 1d is below 50% of the rate in the 7d before.
         # The threshold does not apply once missing ratings have returned.
@@ -710,13 +707,10 @@ spec:
               Bot {{ $labels.bot }} on {{ $labels.channel }}: the survey response rate fell to {{ $value | printf "%.2g" | humanizePercentage }}, which is less than
               50% of its earlier value.
             description: >-
-              In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} answered {{ $value | printf "%.2g" | humanizePercentage }} of the
-              satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.
+              In the last day, users answered far fewer of the satisfaction surveys that they were shown than in the previous 7 days, so the survey may be broken.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotCSATResponseCollapsed --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotCSATResponseCollapsed"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-              or vector(time())) - 86400` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              --from=2d
             dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATResponseCollapsed.md
         # Fires if hardly any CSAT ratings have arrived, unless another incident explains it.
@@ -740,13 +734,15 @@ spec:
               {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
               {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f" }}
               since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} are usual{{ end }}.
-            description: 'Events that usually follow the bot''s chats have stopped.{{ with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}'
+            description: >-
+              Users can still chat, but they may not get the survey, or their ratings are lost.
+              {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md
     - name: bot-traffic.alerts
       interval: 1m
       rules:
-        # Fires if there were no user messages for 8m at a time that usually has some, and keeps firing until they return.
+        # Fires if there were no user messages for 8m at a time that usually has some.
         # last_over_time keeps the last result while the exporter is down or behind.
         - alert: BotTrafficStopped
           expr: |-
@@ -775,12 +771,10 @@ spec:
               Either users cannot reach the bot, or its events are not reaching the exporter.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotTrafficStopped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotTrafficStopped"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-              or vector(time())) - 480` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              --from=3h
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-        # Fires if there were no user messages for 50m at a time that usually has some, and keeps firing until they return.
+        # Fires if there were no user messages for 50m at a time that usually has some.
         - alert: BotTrafficStopped
           expr: |-
             last_over_time(
@@ -808,12 +802,10 @@ spec:
               Either users cannot reach the bot, or its events are not reaching the exporter.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotTrafficStopped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotTrafficStopped"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-              or vector(time())) - 3000` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              --from=3h
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=50m&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-        # Fires if there were no user messages for 3h at a time that usually has some, and keeps firing until they return.
+        # Fires if there were no user messages for 3h at a time that usually has some.
         - alert: BotTrafficStopped
           expr: |-
             last_over_time(
@@ -841,12 +833,10 @@ spec:
               Either users cannot reach the bot, or its events are not reaching the exporter.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotTrafficStopped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotTrafficStopped"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-              or vector(time())) - 10800` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              --from=6h
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-6h&var-smoothing=3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-        # Fires if there were no user messages for 3d at a time that usually has some, and keeps firing until they return.
+        # Fires if there were no user messages for 3d at a time that usually has some.
         - alert: BotTrafficStopped
           expr: |-
             count_over_time(
@@ -873,10 +863,7 @@ spec:
               Either users cannot reach the bot, or its events are not reaching the exporter.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotTrafficStopped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotTrafficStopped"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-              or vector(time())) - 259200` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }}
-              --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              --from=6d
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-6d&var-smoothing=3d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
         # Fires if the bot gets less than about 15% of its usual user messages.
@@ -905,8 +892,11 @@ spec:
               To find the cause, run: bot-exporter why BotTrafficStopped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="user_messages"} > 0)`
               $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="user_messages"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+            dashboard_url: >-
+              http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+              {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="user_messages"} > 0) - 10800`
+              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }}{{ printf "%.0f" .Value }}000&var-incident=user_messages
+              {{- else }}now-1d{{ end }}&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
     - name: bot-llm.alerts
       interval: 1m
@@ -948,8 +938,11 @@ spec:
               To find the cause, run: bot-exporter why BotModelErrorsHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"} > 0)`
               $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+            dashboard_url: >-
+              http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+              {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"} > 0) - 10800`
+              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }}{{ printf "%.0f" .Value }}000&var-incident=llm_errors
+              {{- else }}now-1d{{ end }}&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
         # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and keeps firing until its recent value is below 8.5%.
         # The threshold does not apply to a detected incident, or if very few chats raise the rate.
@@ -985,9 +978,7 @@ spec:
               or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))) > 0)` $subject | query }}
               {{- with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }}
               To find the cause, run: bot-exporter why BotModelErrorsHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotModelErrorsHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-              or vector(time())) - 21600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              --from=6h
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-6h&var-smoothing=15m&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
         # Fires if the LLM cost in the last 1d is unusually high.
@@ -1010,9 +1001,7 @@ spec:
           annotations:
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: LLM calls cost {{ $value | printf "%.2f" }} {{ $labels.currency }} in the last day, more than 2 times the usual cost.'
             description: >-
-              The threshold for bot {{ $labels.bot }} on {{ $labels.channel }} is 2 times the usual cost, plus 5 {{ $labels.currency }}. The usual cost is the
-              higher of two amounts: the cost in the same period last week, and last week's cost per chat times the current number of chats. The bot may be making
-              more LLM calls, or using more tokens per call.
+              The threshold is 2 times the usual cost, plus 5 {{ $labels.currency }}. The bot may be making more LLM calls, or using more tokens per call.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               {{- $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
               {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
@@ -1021,9 +1010,7 @@ spec:
               or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d])))) > 0)` $subject | query }}
               {{- with . | first | label "model" }} Compared with yesterday, the cost increased most for the model "{{ . }}".{{ end }}{{ end }}
               To find the cause, run: bot-exporter why BotModelCostHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotModelCostHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q} or vector(time()))
-              - 86400` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              --from=2d
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelCostHigh.md
         # Fires if hardly any LLM calls have been reported, unless another incident explains it.
@@ -1047,7 +1034,9 @@ spec:
               {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
               {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f" }}
               since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} are usual{{ end }}.
-            description: 'Events that usually follow the bot''s chats have stopped.{{ with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}'
+            description: >-
+              Users may be getting answers without the LLM. If the answers are normal, only its errors and costs go unreported.
+              {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md
     - name: bot-tools.alerts
@@ -1085,8 +1074,11 @@ spec:
               To find the cause, run: bot-exporter why BotToolErrorsHigh --bot={{ urlquery $labels.bot }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"} > 0)`
               $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+            dashboard_url: >-
+              http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+              {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"} > 0) - 10800`
+              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool | query }}{{ printf "%.0f" .Value }}000&var-incident=tool_errors
+              {{- else }}now-1d{{ end }}&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
         # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and keeps firing until its recent value is below 17%.
         # The threshold does not apply to a detected incident, or if very few chats raise the rate.
@@ -1111,11 +1103,7 @@ spec:
             description: >-
               A high percentage of the calls to one tool fail.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
-              To find the cause, run: bot-exporter why BotToolErrorsHigh --bot={{ urlquery $labels.bot }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,alertname="BotToolErrorsHigh"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-              or vector(time())) - 3600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool $labels.cluster | query }}
-              --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              To find the cause, run: bot-exporter why BotToolErrorsHigh --bot={{ urlquery $labels.bot }} --from=3h
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
     - name: bot-quality.alerts
@@ -1150,9 +1138,7 @@ spec:
               previous week, plus 5 percentage points.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotBlocksAboveLastWeek --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              {{- range printf `min(ALERTS_FOR_STATE{namespace=%q,job=%q,bot=%q,channel=%q,alertname="BotBlocksAboveLastWeek"} unless on (cluster) bot_exporter_ready{cluster!=%q}
-              or vector(time())) - 3600` $labels.namespace $labels.job $labels.bot $labels.channel $labels.cluster | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              --from=3h
             dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
         # Fires if the average score is higher or lower than usual, unless LLM errors explain it.
@@ -1196,8 +1182,11 @@ spec:
               To find the cause, run: bot-exporter why BotEvaluationScoreDropped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"} > 0)`
               $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-              {{- range query "vector(time())" }} --to={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from={{ range printf `count_values("from", min(bot_incident_start_timestamp_seconds{%[1]s} > 0) - 10800) * scalar(clamp_max(900 * 2 ^ floor(log2(clamp_min((time() - (min(bot_incident_recovery_start_timestamp_seconds{%[1]s} > 0) or min(bot_incident_start_timestamp_seconds{%[1]s} > 0))) / 900, 1))), 86400))` (printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator) | query }}{{ .Labels.from }}000&var-smoothing={{ humanizeDuration .Value | reReplaceAll " .*" "" }}{{ else }}now-1d{{ end }}&to=now
+            dashboard_url: >-
+              http://localhost:3000/d/bot-quality?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=
+              {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"} > 0) - 10800`
+              $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator | query }}{{ printf "%.0f" .Value }}000&var-incident=evaluation_score
+              {{- else }}now-1d{{ end }}&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
     - name: bot-stream.alerts
       interval: 1m
@@ -1217,8 +1206,7 @@ spec:
               Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 event delay was {{ if ge $value 86400.0 }}at least {{ end }}{{ $value | humanizeDuration }} in
               the last 15 minutes (threshold 15 minutes).
             description: >-
-              Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than
-              {{ $value | humanizeDuration }} for about 10% of events.
+              Events reach the NATS stream long after they happen, so the KPIs are out of date. About 10% of the events took even longer.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
@@ -1235,7 +1223,7 @@ spec:
           annotations:
             summary: 'Job {{ $labels.job }}: the exporter rejected all {{ $value | printf "%.0f" }} messages in the last 10 minutes, so no events are being counted.'
             description: >-
-              Messages are arriving on the NATS stream of job {{ $labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.
+              Messages are arriving on the NATS stream, but none of them is a valid event. The threshold is 20 rejected messages.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsAllRejected.md
@@ -1279,7 +1267,7 @@ spec:
           annotations:
             summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
             description: >-
-              The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.
+              The events in the deleted messages cannot be counted, so the KPIs for this period will stay too low.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
@@ -1296,7 +1284,7 @@ spec:
               Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ if index $labels "setting" }}possibly only on other subjects
               {{- else }}{{ $value | printf "%.0f" }} in the last hour{{ end }}).
             description: >-
-              The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.
+              The events in the deleted messages cannot be counted, so the KPIs for this period will stay too low.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
@@ -1337,8 +1325,7 @@ spec:
           annotations:
             summary: 'Prometheus cannot scrape any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}: KPIs are missing, and KPI alerts cannot fire.'
             description: >-
-              Prometheus is getting no metrics from any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}. The exporters may be down,
-              restarting repeatedly or unreachable.
+              Prometheus is getting no metrics from any exporter. They may be down, restarting repeatedly or unreachable.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterDown.md
@@ -1352,9 +1339,7 @@ spec:
           annotations:
             summary: 'No exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} has been ready for 10 minutes: KPIs are missing or not updating.'
             description: >-
-              Every exporter of
-              {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is connecting to NATS, catching up with the stream, or unable
-              to use the stream. New KPI alerts cannot fire until an exporter is ready.
+              Every exporter is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterNotReady.md
@@ -1373,7 +1358,7 @@ spec:
           annotations:
             summary: 'The receiver of job {{ $labels.job }} is not accepting events: events that bots send over HTTP are missing from the KPIs.'
             description: >-
-              Either Prometheus cannot scrape the receiver of job {{ $labels.job }}, or the receiver is failing to store any events in NATS.
+              Either Prometheus cannot scrape the receiver, or the receiver is failing to store any events in NATS.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
@@ -1414,8 +1399,7 @@ spec:
           annotations:
             summary: 'Job {{ $labels.job }}: no exporter is ready for {{ $value }} of its partitions, so KPIs are too low.'
             description: >-
-              The events of job {{ $labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready
-              exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.
+              The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionMissing.md
@@ -1437,8 +1421,7 @@ spec:
           annotations:
             summary: 'Job {{ $labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.'
             description: >-
-              The exporters of job {{ $labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others
-              may be counted twice.
+              The exporters have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionsMixed.md
@@ -1469,8 +1452,8 @@ spec:
           annotations:
             summary: 'Job {{ $labels.job }}: dashboards and alerts are adding up {{ $value }} replicas, so KPIs are too high.'
             description: >-
-              Job {{ $labels.job }} has {{ $value }} targets that appear to count the same stream. To count each event once, add the labels in which they differ to
-              replica_labels, and regenerate the rules and dashboards.
+              Several targets appear to count the same stream. To count each event once, add the labels in which they differ to replica_labels, and regenerate the
+              rules and dashboards.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedTwice.md
@@ -1488,9 +1471,8 @@ spec:
               {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} lost its saved counters and recounted the stream: totals that
               span the restart may be far too high.
             description: >-
-              In the last day, exporter {{ $labels.instance }} of
-              {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} started counting from a different first event than before. Its
-              counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.
+              In the last day, the exporter started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a
+              counter reset, so it adds the recounted events a second time.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedAnew.md
@@ -1577,8 +1559,8 @@ spec:
           annotations:
             summary: 'Job {{ $labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.'
             description: >-
-              Replicas of job {{ $labels.job }} had different states after processing stream message {{ $value }}. Their states should be identical, because they
-              use the same stream, configuration and pseudonymization key.
+              The replicas had different states after processing stream message {{ $value }}. Their states should be identical, because they use the same stream,
+              configuration and pseudonymization key.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReplicasDiverged.md
@@ -1714,8 +1696,8 @@ spec:
           annotations:
             summary: 'Job {{ $labels.job }}: the oldest unprocessed span is {{ $value | humanizeDuration }} old (threshold 2 minutes), so chats from traces are counted late.'
             description: >-
-              The receivers of job {{ $labels.job }} have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span
-              stream deletes these spans before they are processed, their chats are lost.
+              The receivers have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span stream deletes these spans
+              before they are processed, their chats are lost.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLagging.md
@@ -1733,8 +1715,8 @@ spec:
           annotations:
             summary: 'Job {{ $labels.job }}: accepted spans were lost, so chats from traces are missing from the KPIs.'
             description: >-
-              The receivers of job {{ $labels.job }} lost messages from the span stream (about {{ $value | printf "%.0f" }} in the last hour). Each message can hold
-              several spans. The KPIs for this period will stay too low.
+              The receivers lost messages from the span stream (about {{ $value | printf "%.0f" }} in the last hour). Each message can hold several spans. The KPIs
+              for this period will stay too low.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLostSpans.md

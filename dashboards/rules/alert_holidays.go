@@ -1,0 +1,61 @@
+package rules
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/configfile"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+)
+
+// onHoliday returns an expression that has a result if the given time ago was one of the holidays, of which there must be some.
+func (b *builder) onHoliday(ago Duration) promql.Expr {
+	var days []promql.Expr
+	for _, d := range b.cfg.Holidays {
+		days = append(days, d.during(b.cfg.TimeZone, ago))
+	}
+	return promql.Union(days...)
+}
+
+// unlessHoliday mutes a rule during the holidays, and while its window reaches into one of them.
+func (b *builder) unlessHoliday(e promql.Expr, w Duration) promql.Expr {
+	if len(b.cfg.Holidays) == 0 {
+		return e
+	}
+	return e.UnlessAny(b.onHoliday(0)).UnlessAny(b.onHoliday(w))
+}
+
+// unlessHoliday mutes the rule during the holidays. An incident that was open on a holiday can end only once its events are due
+// again, which may be after a weekend. It therefore stays muted until its deviation shows that clearly more events are missing.
+func (i incidentAlert) unlessHoliday(sel selection, e promql.Expr) promql.Expr {
+	const factor, spare, longWeekend = 1.2, 0.5, 4 * day
+	if len(sel.cfg.Holidays) == 0 {
+		return e
+	}
+	deviation := i.series(sel.scope, collectors.BaselineDeviation).Each().Max(sel.perBot()...)
+	// The deviation is below 1 between incidents, so a later incident is not muted.
+	onHoliday := deviation.AndAny(sel.onHoliday(0)).Or(deviation.Where("<", 1))
+	atItsEnd := onHoliday.Over("last_over_time", longWeekend.window(), (15*minute).window()).Where(">=", 1)
+	limit := promql.Number(factor).Mul(atItsEnd).Add(promql.Number(spare))
+	return e.UnlessAny(sel.onHoliday(0)).Unless(deviation.Compare("<", limit))
+}
+
+// during returns an expression that has a result while it is this date in the given time zone. The
+// parameter "ago" tests an earlier time instead of the evaluation time. PromQL supports only UTC,
+// so the expression adds the zone's UTC offset at noon on the date. For a recurring date, it uses
+// the offset in 2024.
+func (d Date) during(zone string, ago Duration) promql.Expr {
+	location, err := configfile.Zone(zone, time.LoadLocation)
+	if err != nil {
+		return promql.Expr{} // validate reports the invalid zone
+	}
+	year := cmp.Or(d.Year, 2024)
+	_, offset := time.Date(year, d.Month, d.Day, 12, 0, 0, 0, location).Zone()
+	at := promql.Time().Add(promql.Number(float64(offset) - ago.seconds())).Func("vector")
+	on := at.Func("month").Where("==", float64(d.Month)).And(at.Func("day_of_month").Where("==", float64(d.Day)))
+	if d.Year != 0 {
+		on = on.And(at.Func("year").Where("==", float64(d.Year)))
+	}
+	return on
+}

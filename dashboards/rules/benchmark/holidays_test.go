@@ -1,0 +1,68 @@
+package benchmark
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+)
+
+// listHolidays returns the setting that lists the days of some periods as holidays.
+func listHolidays(periods ...period) string {
+	var dates []string
+	for _, p := range periods {
+		for minute := p.from; minute < p.until; minute += day {
+			dates = append(dates, timeOf(minute).Format(time.DateOnly))
+		}
+	}
+	return "holidays: [" + strings.Join(dates, ", ") + "]"
+}
+
+// The holiday is a Friday, so the help desk is closed until Monday.
+func TestListedHolidayIsQuietButHidesNoLaterFailure(t *testing.T) {
+	friday, monday := days(18, 19), days(21, 22)
+	closed, noOffers := acceptedShare(0), handoverRate(0)
+	officeOnly := func(w *world) { w.traffic *= oneIf(w.accepted > 0) }
+	for name, c := range testutil.SampleMap(1, map[string]struct {
+		changes []change
+		alert   string // empty if no alert may fire
+		within  period
+	}{
+		"the desk is closed":       {changes: with(officeDesk, during(friday, closed))},
+		"no handover is offered":   {changes: with(during(friday, noOffers))},
+		"the traffic is a trickle": {changes: with(during(friday, trafficTimes(0.05)))},
+		"the desk stays closed": {
+			with(officeDesk, during(from(friday.from), closed)), "BotEventsMissing", lasting(monday.from+8*hour, 6*hour),
+		},
+		"the desk fails on Tuesday": {
+			with(officeDesk, during(friday, closed), during(from(monday.until), closed)), "BotEventsMissing", lasting(monday.until+8*hour, 4*hour),
+		},
+		"the traffic never returns": {
+			with(during(from(friday.from), trafficTimes(0))), "BotTrafficStopped", lasting(friday.until+12*hour, hour),
+		},
+		"an office bot is unused on Thursday": {changes: with(officeDesk, officeOnly, during(days(17, 18), trafficTimes(0)))},
+	}) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			holiday := friday
+			if strings.Contains(name, "Thursday") {
+				holiday = days(17, 18)
+			}
+			m := monitoring{rules: loadConfiguredRules(t, "EventsMissing|Fell|Traffic", listHolidays(holiday)), scrapeInterval: 5, evaluationInterval: 10}
+			watched := days(17, 23)
+			history := m.scrapeFullBot(newRandom(7, 0), 1000, days(9, 23), c.changes)
+			first := firstNotifications(notify(t, m.evaluate(t, history, watched).Alerts(), watched))
+			if c.alert == "" {
+				assert.Empty(t, describeAlerts(first))
+				return
+			}
+			require.NotEmpty(t, first)
+			assert.Equal(t, c.alert, first[0].alert.Name)
+			assert.True(t, c.within.contains(first[0].minute), describeAlerts(first))
+		})
+	}
+}
