@@ -96,14 +96,14 @@ func (f *Finder) searchAllDue(ctx context.Context) {
 		if batch == nil {
 			return
 		}
-		found, err := f.search(ctx, batch)
+		searched, found, err := f.search(ctx, batch)
 		if ctx.Err() != nil {
 			return
 		}
 		if err != nil {
 			f.cfg.Log.Warn("failed to search for the cause of an incident; will retry", "bot", batch[0].Bot, "kpi", batch[0].KPI, "err", err)
 		}
-		f.queue.finish(batch, found, start, time.Now())
+		f.queue.finish(searched, found, start, time.Now())
 		f.searches.WithLabelValues(resultOf(err)).Inc()
 	}
 }

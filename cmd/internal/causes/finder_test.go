@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -21,6 +22,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
+	"github.com/bot-exporter/bot-exporter/exporter/incident"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/mapping"
@@ -131,6 +133,45 @@ func TestSearchNamesTheCauseFromASample(t *testing.T) {
 			assert.Contains(t, f.Cause(handovers("shop", "web").Subject).Evidence, "100%")
 		})
 	}
+}
+
+// withOtherKPIs returns the open incident of a channel, together with an incident of every other KPI.
+func withOtherKPIs(f *Finder) []incident.Incident {
+	f.readIncidents()
+	batch := []incident.Incident{f.queue.ordered[0].Incident}
+	for subject := range alerts {
+		if other := batch[0]; subject.KPI != other.KPI {
+			other.KPI, other.Direction = subject.KPI, subject.Direction
+			batch = append(batch, other)
+		}
+	}
+	return batch
+}
+
+func TestOnePassAnswersAllKPIsAsSeparatePassesDo(t *testing.T) {
+	bots := &badmodel.Bots{Count: 1, ChatsPerDay: 300}
+	cfg, _ := startEngine(t, bots, natsWithWeek(t, bots, 10*time.Hour, false))
+	f := New(cfg)
+	batch := withOtherKPIs(f)
+	batch[1].Since = batch[1].Since.AddDate(0, 0, -1)
+	searched, together, err := f.search(t.Context(), batch)
+	require.NoError(t, err)
+	assert.Equal(t, batch, searched)
+	assert.Equal(t, badmodel.Cause, together[batch[0].Subject].Name)
+	for _, i := range batch {
+		_, alone, err := f.search(t.Context(), []incident.Incident{i})
+		require.NoError(t, err)
+		assert.Equal(t, alone[i.Subject], together[i.Subject], i.KPI)
+	}
+
+	f.limits.sample = 10_000
+	searched, _, err = f.search(t.Context(), batch)
+	require.NoError(t, err)
+	assert.Equal(t, slices.Delete(slices.Clone(batch), 1, 2), searched, "the sample does not suit an incident that began a day earlier")
+
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(1 << 20))
+	searched, _, _ = f.search(t.Context(), batch)
+	assert.Equal(t, batch[:1], searched, "without enough memory, the KPIs are searched one by one")
 }
 
 func TestFailedSearchIsCountedWhileCountingGoesOn(t *testing.T) {

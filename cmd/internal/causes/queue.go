@@ -12,7 +12,7 @@ const (
 	minPause, maxPause, pauseFactor = time.Minute, 6 * time.Hour, 4
 	// Searches run for one part in restFactor of the time. The first searches for new incidents can run ahead by maxBurst.
 	restFactor, maxBurst = 15, 2 * time.Minute
-	// Incidents share a search if they began within this time, because the events are sampled around the start.
+	// Incidents share a sample of a large stream only if they began within this time, because it is taken around the start.
 	sameStart = 3 * time.Hour
 )
 
@@ -63,17 +63,18 @@ func (q *queue) update(open []incident.Incident) {
 	}
 }
 
-// next returns the incidents for one search, the oldest first. They differ only in their channels. It returns nil if it is time to rest.
-func (q *queue) next(now time.Time) (batch []incident.Incident) {
+// next returns the incidents of one bot for one search. The most pressing incident comes first. It returns nil if it is time to rest.
+func (q *queue) next(now time.Time) []incident.Incident {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	first := q.mostPressing(now)
 	if first == nil {
 		return nil
 	}
+	batch := []incident.Incident{first.Incident}
 	for _, e := range q.ordered {
-		isAlike := e.Bot == first.Bot && e.KPI == first.KPI && e.Since.Sub(first.Since).Abs() <= sameStart
-		if isAlike && e.isDue(now) {
+		// An incident that is nearly due joins, because the schedules of a bot's incidents would otherwise never meet.
+		if e != first && e.Bot == first.Bot && e.isDue(now.Add(e.pause/2)) {
 			batch = append(batch, e.Incident)
 		}
 	}
@@ -103,7 +104,7 @@ func (q *queue) mostPressing(now time.Time) *entry {
 }
 
 // finish records a search. An incident for which it has found nothing keeps its earlier answer.
-func (q *queue) finish(batch []incident.Incident, found map[incident.Subject]incident.Cause, start, end time.Time) {
+func (q *queue) finish(batch []incident.Incident, found answers, start, end time.Time) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.restedAt.Before(start) {

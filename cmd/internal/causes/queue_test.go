@@ -65,16 +65,28 @@ func TestNewIncidentDoesNotWaitForRepeatedSearches(t *testing.T) {
 	assert.Equal(t, []incident.Incident{handovers("new", "web")}, q.next(noon.Add(2*time.Hour)))
 }
 
-func TestChannelsShareASearchAndExplainedIncidentsComeLast(t *testing.T) {
-	old, explained, fell := handovers("shop", "voice"), handovers("bank", "web"), handovers("staff", "web")
+func TestIncidentsOfABotShareASearchAndExplainedIncidentsComeLast(t *testing.T) {
+	old, fallbacks := handovers("shop", "voice"), handovers("shop", "web")
+	explained, fell := handovers("bank", "web"), handovers("staff", "web")
 	old.Since = noon.AddDate(0, 0, -1)
+	fallbacks.KPI = "fallback"
 	explained.Explained = true
 	fell.Direction = "down"
-	q := queueOf(old, handovers("shop", "app"), handovers("shop", "web"), explained, fell)
-	for _, want := range [][]incident.Incident{{handovers("shop", "app"), handovers("shop", "web")}, {old}, {explained}, nil} {
+	q := queueOf(old, fallbacks, handovers("shop", "web"), explained, fell)
+	for _, want := range [][]incident.Incident{{handovers("shop", "web"), old, fallbacks}, {explained}, nil} {
 		require.Equal(t, want, q.next(noon))
 		q.finish(want, nil, noon, noon)
 	}
+}
+
+func TestSchedulesOfABotsIncidentsMeet(t *testing.T) {
+	first, second := handovers("shop", "web"), handovers("shop", "web")
+	second.KPI = "fallback"
+	q := queueOf(first)
+	q.work(0, 20*time.Second, 0, noneSoFar)
+	q.update([]incident.Incident{first, second})
+	const m = time.Minute
+	assert.Equal(t, []time.Duration{20 * time.Second, m, 5 * m, 21 * m}, q.work(20*time.Second, time.Hour, 0, noneSoFar))
 }
 
 func TestSearchIsRepeatedUntilANamedCauseIsFinal(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/metrics"
+	"slices"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
@@ -44,8 +45,24 @@ func alertOf(s incident.Subject) string {
 	return alerts[incident.Subject{KPI: s.KPI, Direction: s.Direction}]
 }
 
-// search reads the stream once for a result of [queue.next].
-func (f *Finder) search(ctx context.Context, batch []incident.Incident) (found map[incident.Subject]incident.Cause, err error) {
+// answers holds the causes that a search has found.
+type answers = map[incident.Subject]incident.Cause
+
+// search reads the stream once for a result of [queue.next]. It returns the incidents that it has dealt with, which include the first.
+func (f *Finder) search(ctx context.Context, batch []incident.Incident) (searched []incident.Incident, found answers, err error) {
+	searched, found, err = f.searchTogether(ctx, batch)
+	// Each KPI needs memory, so the first KPI alone may still fit.
+	hasOtherKPI := func(i incident.Incident) bool { return i.KPI != batch[0].KPI }
+	if resultOf(err) == memoryLimit && slices.ContainsFunc(batch, hasOtherKPI) {
+		runtime.GC() // The next limit on the heap must not include the first attempt.
+		return f.searchTogether(ctx, slices.DeleteFunc(slices.Clone(batch), hasOtherKPI))
+	}
+	return searched, found, err
+}
+
+func (f *Finder) searchTogether(ctx context.Context, batch []incident.Incident) (searched []incident.Incident, found answers, err error) {
+	// A sample does not suit the incidents with another start, and a failure to read it says nothing about them.
+	searched = slices.DeleteFunc(slices.Clone(batch), func(i incident.Incident) bool { return i.Since.Sub(batch[0].Since).Abs() > sameStart })
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("BUG: the search panicked: %v", p)
@@ -53,28 +70,44 @@ func (f *Finder) search(ctx context.Context, batch []incident.Incident) (found m
 	}()
 	ctx, stop := context.WithTimeoutCause(ctx, f.limits.time, errTimeLimit)
 	defer stop()
-	cases, err := f.read(ctx, batch[0])
-	if err != nil {
-		return nil, err
-	}
-	found = map[incident.Subject]incident.Cause{}
+
+	var kpis []string
+	var questions []*why.Question
 	for n := range batch {
-		i := &batch[n]
-		if ctx.Err() != nil {
-			return found, context.Cause(ctx)
+		if slices.Contains(kpis, batch[n].KPI) {
+			continue
 		}
+		question, err := why.Lookup(alertOf(batch[n].Subject))
+		if err != nil {
+			return searched, nil, err
+		}
+		kpis = append(kpis, batch[n].KPI)
+		questions = append(questions, question)
+	}
+	oldest := slices.MinFunc(searched, func(a, b incident.Incident) int { return a.Since.Compare(b.Since) })
+	list, isSample, err := f.read(ctx, questions, &oldest)
+	if err != nil {
+		return searched, nil, err
+	}
+	if !isSample {
+		searched = batch
+	}
+
+	found = answers{}
+	for n := range searched {
+		i := &searched[n]
+		if ctx.Err() != nil {
+			return searched, found, context.Cause(ctx)
+		}
+		cases := list[slices.Index(kpis, i.KPI)]
 		until := cmp.Or(i.Recovering, time.Unix(0, cases.Clock()))
 		found[i.Subject] = cases.Summarize(i.Channel, i.Since, until)
 	}
-	return found, nil
+	return searched, found, nil
 }
 
-// read returns the cases of all channels of the incident's bot, because one channel often has too few.
-func (f *Finder) read(ctx context.Context, i incident.Incident) (*why.Cases, error) {
-	question, err := why.Lookup(alertOf(i.Subject))
-	if err != nil {
-		return nil, err
-	}
+// read returns the cases of all channels of the incident's bot for each question, because one channel often has too few.
+func (f *Finder) read(ctx context.Context, questions []*why.Question, i *incident.Incident) (list []*why.Cases, isSample bool, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	maxHeap := liveHeap() + f.limits.heap
@@ -89,8 +122,9 @@ func (f *Finder) read(ctx context.Context, i incident.Incident) (*why.Cases, err
 	events := f.cfg.Events()
 	in := events.WithoutLog()
 	in.Budget = f.limits.sample
-	cases, err := why.ReadBot(ctx, in, question, i.Bot, i.Since, count.StreamOptions{Progress: afterBatch, MaxMessages: f.limits.messages})
-	return cases, cmp.Or(context.Cause(ctx), err)
+	options := count.StreamOptions{Progress: afterBatch, MaxMessages: f.limits.messages}
+	list, isSample, err = why.ReadBot(ctx, in, questions, i.Bot, i.Since, options)
+	return list, isSample, cmp.Or(context.Cause(ctx), err)
 }
 
 // heapExceeds reports whether the live heap is above a limit. The caches of an embedded NATS server do not count. They are held
@@ -110,6 +144,8 @@ func liveHeap() uint64 {
 	return sample[0].Value.Uint64()
 }
 
+const memoryLimit = "memory_limit"
+
 // resultOf returns the value of the label result for the outcome of a search.
 func resultOf(err error) string {
 	var tooLarge *count.TooLargeError
@@ -121,7 +157,7 @@ func resultOf(err error) string {
 	case errors.As(err, &tooLarge):
 		return "event_limit"
 	case errors.Is(err, errHeapLimit), errors.Is(err, throttle.ErrMemory):
-		return "memory_limit"
+		return memoryLimit
 	default:
 		return "error"
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/incident"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/badmodel"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
@@ -41,6 +42,28 @@ func BenchmarkSearch(b *testing.B) {
 	}
 }
 
+// The figures include NATS.
+func BenchmarkAllKPIsOfABot(b *testing.B) {
+	bots := &badmodel.Bots{Count: 1, ChatsPerDay: 5000, OwnJSON: true}
+	cfg, _ := startEngine(b, bots, natsWithWeek(b, bots, 3*time.Hour, false))
+	f := New(cfg)
+	batch := withOtherKPIs(f)
+	cost := func(batch []incident.Incident) float64 {
+		start := watchdog.CPUTime()
+		searched, _, err := f.search(b.Context(), batch)
+		require.NoError(b, err)
+		require.Equal(b, batch, searched)
+		return (watchdog.CPUTime() - start).Seconds()
+	}
+	for b.Loop() {
+		var separate float64
+		for i := range batch {
+			separate += cost(batch[i : i+1])
+		}
+		b.ReportMetric(cost(batch)/separate, "x-separate-passes")
+	}
+}
+
 // The searches are real, but the benchmark skips the rests between them. The CPU time includes NATS.
 func BenchmarkHourWithHundredIncidents(b *testing.B) {
 	bots := &badmodel.Bots{Count: 50, ChatsPerDay: 400}
@@ -58,10 +81,10 @@ func BenchmarkHourWithHundredIncidents(b *testing.B) {
 				continue
 			}
 			began := time.Now()
-			found, err := f.search(b.Context(), batch)
+			searched, found, err := f.search(b.Context(), batch)
 			require.NoError(b, err)
 			end := at.Add(time.Since(began))
-			f.queue.finish(batch, found, at, end)
+			f.queue.finish(searched, found, at, end)
 			at = end
 		}
 		named := 0.0

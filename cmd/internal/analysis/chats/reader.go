@@ -73,17 +73,35 @@ type closedRecord struct {
 
 // New returns a Reader and the collectors.Set that feeds it. The caller applies all events to the set, and then calls Finish.
 func New(cfg collectors.Config, o Options) (*Reader, *collectors.Set) {
+	readers, set := NewSeveral(cfg, o)
+	return readers[0], set
+}
+
+// NewSeveral is like New for several Readers that one set feeds, so that the events are decoded only once.
+func NewSeveral(cfg collectors.Config, options ...Options) (readers []*Reader, _ *collectors.Set) {
+	set := collectors.New(cfg)
+	set.StopBaselines()
+	for _, o := range options {
+		readers = append(readers, newReader(cfg, set, o))
+	}
+	set.OnFact(func(f *session.Fact) {
+		for _, r := range readers {
+			r.observe(f)
+		}
+	})
+	return readers, set
+}
+
+func newReader(cfg collectors.Config, set *collectors.Set, o Options) *Reader {
 	r := &Reader{
-		Options: o, Values: make([]DimensionValue, 1), set: collectors.New(cfg), seed: maphash.MakeSeed(),
+		Options: o, Values: make([]DimensionValue, 1), set: set, seed: maphash.MakeSeed(),
 		open: map[uint32]*Record{}, latest: map[uint64]*Record{}, ids: map[DimensionValue]uint32{}, names: map[string]string{},
 		zone: cmp.Or(cfg.Session.Location, time.UTC), placeholders: map[[2]uint64]bool{}, Senders: collectors.Senders{},
 	}
 	for _, s := range requiredSignals {
 		r.Senders[s] = map[string]bool{}
 	}
-	r.set.StopBaselines()
-	r.set.OnFact(r.observe)
-	return r, r.set
+	return r
 }
 
 // Clock returns the current stream time.

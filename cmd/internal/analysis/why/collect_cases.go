@@ -77,40 +77,60 @@ type Cases struct {
 
 // New returns an empty Cases and the collectors.Set that feeds it. The caller applies all events to the set, and then calls Finish.
 func New(question *Question, cfg collectors.Config) (*Cases, *collectors.Set) {
-	o := chats.Options{Turns: question.perTurn, Quiet: question.idleTimeout, Keep: lateEventWait}
-	if question.ratings {
-		o.Keep = 0
+	list, set := newSeveral(cfg, question)
+	return list[0], set
+}
+
+// newSeveral is like New for several questions that one set feeds.
+func newSeveral(cfg collectors.Config, questions ...*Question) (list []*Cases, _ *collectors.Set) {
+	var options []chats.Options
+	for _, q := range questions {
+		options = append(options, q.readerOptions())
 	}
-	if q := question.measure.PerChat; question.judgesChats() {
-		o.Tallies = []*collectors.Tally{q.Numerator, q.Denominator}
-	} else {
-		o.Itemize = q
-	}
-	reader, set := chats.New(cfg, o)
+	readers, set := chats.NewSeveral(cfg, options...)
 	log := &rejectionLog{}
 	set.OnReject(log.add)
-	create := func(q *Question) *Cases {
-		return &Cases{
-			Reader: reader, Missing: q.needs, question: q, set: set, zone: cmp.Or(cfg.Session.Location, time.UTC),
-			factorSets: map[string]*factorSet{}, sources: newSources(), rejections: log, timeouts: cfg.Session.TimeoutsByChannel(),
+	for i, question := range questions {
+		create := func(q *Question) *Cases {
+			return &Cases{
+				Reader: readers[i], Missing: q.needs, question: q, set: set, zone: cmp.Or(cfg.Session.Location, time.UTC),
+				factorSets: map[string]*factorSet{}, sources: newSources(), rejections: log, timeouts: cfg.Session.TimeoutsByChannel(),
+			}
 		}
-	}
-	c := create(question)
-	if question.second != nil {
-		c.second = create(question.second)
+		c := create(question)
+		if question.second != nil {
+			c.second = create(question.second)
+		}
+		c.Emit = func(record *chats.Record) {
+			for each := c; each != nil; each = each.second {
+				each.add(record, c.Until)
+			}
+		}
+		list = append(list, c)
 	}
 	set.OnClock(func(next int64) {
 		log.advance(set, next)
-		if question.finalAt != nil && !c.Until.IsZero() && next > c.Until.UnixNano() {
-			reader.Tallies = nil // The chats count as they stood at the end of the period.
+		for _, c := range list {
+			if c.question.finalAt != nil && !c.Until.IsZero() && next > c.Until.UnixNano() {
+				c.Tallies = nil // The chats count as they stood at the end of the period.
+			}
 		}
 	})
-	reader.Emit = func(record *chats.Record) {
-		for each := c; each != nil; each = each.second {
-			each.add(record, c.Until)
-		}
+	return list, set
+}
+
+// readerOptions returns the details that the records must have for the question.
+func (q *Question) readerOptions() chats.Options {
+	o := chats.Options{Turns: q.perTurn, Quiet: q.idleTimeout, Keep: lateEventWait}
+	if q.ratings {
+		o.Keep = 0
 	}
-	return c, set
+	if parts := q.measure.PerChat; q.judgesChats() {
+		o.Tallies = []*collectors.Tally{parts.Numerator, parts.Denominator}
+	} else {
+		o.Itemize = parts
+	}
+	return o
 }
 
 // add adds the cases of a record.

@@ -29,6 +29,7 @@ type readScope struct {
 	mayBeEncoded          bool   // see readDecoded
 	maxEvents             uint64 // 0 chooses the budget automatically
 	limits                count.StreamOptions
+	more                  []*Question // further questions for the same pass
 }
 
 func addMaxEventsFlag(cmd *kingpin.CmdClause) *uint64 {
@@ -41,14 +42,18 @@ func addMaxEventsFlag(cmd *kingpin.CmdClause) *uint64 {
 type casesRead struct {
 	input.ReadResult
 	cases    *Cases
+	more     []*Cases        // for readScope.more
 	set      *collectors.Set // has fed the cases
 	coverage coverage
 }
 
-// ReadBot reads the cases of a bot from about in.Budget events, for a problem that began at the given time.
-func ReadBot(ctx context.Context, in *input.Events, q *Question, bot string, since time.Time, limits count.StreamOptions) (*Cases, error) {
-	read, err := readCases(ctx, in, q, readScope{span: timetext.TimeRange{From: since}, bot: bot, maxEvents: in.Budget, limits: limits})
-	return read.cases, err
+// ReadBot reads the cases of a bot for each question in one pass over about in.Budget events. If the stream has more events, it reads
+// a sample that suits a problem that began at the given time, and reports that.
+func ReadBot(ctx context.Context, in *input.Events, questions []*Question, bot string, since time.Time,
+	limits count.StreamOptions) (list []*Cases, isSample bool, _ error) {
+	scope := readScope{span: timetext.TimeRange{From: since}, bot: bot, maxEvents: in.Budget, limits: limits, more: questions[1:]}
+	read, err := readCases(ctx, in, questions[0], scope)
+	return append([]*Cases{read.cases}, read.more...), read.coverage.partial, err
 }
 
 // readCases reads the events that a question needs.
@@ -56,6 +61,9 @@ func readCases(ctx context.Context, in *input.Events, q *Question, scope readSco
 	request := lookback.Request{
 		From: scope.span.From, To: scope.span.To, IdleTimeout: q.IdleTimeout(), Zone: in.Config.KPIs.Session.Location,
 		Budget: cmp.Or(scope.maxEvents, in.Budget),
+	}
+	for _, other := range scope.more {
+		request.IdleTimeout = max(request.IdleTimeout, other.IdleTimeout())
 	}
 	read, err := readDecoded(ctx, in, q, scope, request)
 	if err != nil {
@@ -77,13 +85,15 @@ func readSample(ctx context.Context, in *input.Events, q *Question, scope readSc
 	if err != nil {
 		return casesRead{}, err
 	}
-	cases, set := New(q, in.Config.KPIs)
+	list, set := newSeveral(in.Config.KPIs, append([]*Question{q}, scope.more...)...)
 	set.FactsOnly()
-	cases.Bot = scope.bot
-	cases.Channel = scope.channel
-	cases.Segment = scope.segment
-	cases.Periods = sample.Periods
-	cases.Until = scope.span.To
+	for _, cases := range list {
+		cases.Bot = scope.bot
+		cases.Channel = scope.channel
+		cases.Segment = scope.segment
+		cases.Periods = sample.Periods
+		cases.Until = scope.span.To
+	}
 	part := input.ReadOptions{StreamOptions: scope.limits, Extent: sample.extent, UntilNow: true}
 	part.Ranges = sample.Ranges
 	part.Scope = in.ScopeOfChats(timetext.TimeRange{To: scope.span.To}, 0) // the chats before --from are the baseline
@@ -92,17 +102,19 @@ func readSample(ctx context.Context, in *input.Events, q *Question, scope readSc
 		return casesRead{}, err
 	}
 	in.CloseLastChats(set)
-	if in.IsChatLog() {
-		cases.Senders.IgnoreColumns()
-	}
 	known := in.KnownSenders()
-	cases.Senders.Add(known)
-	cases.sendersExpired = read.Expired && known == nil
-	if sample.partial && known == nil { // A help desk may have stopped before the events that are read.
-		cases.Senders = nil
+	for _, cases := range list {
+		if in.IsChatLog() {
+			cases.Senders.IgnoreColumns()
+		}
+		cases.Senders.Add(known)
+		cases.sendersExpired = read.Expired && known == nil
+		if sample.partial && known == nil { // A help desk may have stopped before the events that are read.
+			cases.Senders = nil
+		}
+		cases.Finish()
 	}
-	cases.Finish()
-	return casesRead{ReadResult: read, cases: cases, set: set, coverage: sample}, nil
+	return casesRead{ReadResult: read, cases: list[0], more: list[1:], set: set, coverage: sample}, nil
 }
 
 // chooseSample returns the part of the stream to read, which is empty if all events are to be read.
