@@ -50,7 +50,7 @@ type Alert struct {
 	pending    *Duration // replaces the setting "for"
 
 	suggestsWhy bool   // the description ends with a "bot-exporter why" command
-	whyStart    string // template for that command's --from, if the rule has an incident
+	whyStart    string // template that replaces that command's default --from
 	allChannels bool   // that command has no --channel
 }
 

@@ -62,3 +62,11 @@ func TestWhyCommandStartsWithTheAlertsPeriod(t *testing.T) {
 		})
 	}
 }
+
+func TestWhyCommandOfASilenceCoversOnlyThatSilence(t *testing.T) {
+	for _, a := range rulesNamed(t, "BotTrafficStopped", "{}") {
+		if a.Labels[alertBaseline.Name] != learned {
+			require.True(t, strings.HasSuffix(a.whyCommand(), " --from="+a.Window), a.whyCommand())
+		}
+	}
+}

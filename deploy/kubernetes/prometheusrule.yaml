@@ -760,7 +760,7 @@ spec:
               Either users cannot reach the bot, or its events are not reaching the exporter.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotTrafficStopped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              --from=3h
+              --from=8m
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
         # Fires if there were no user messages for 50m at a time that usually has some.
@@ -790,7 +790,7 @@ spec:
               Either users cannot reach the bot, or its events are not reaching the exporter.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotTrafficStopped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              --from=3h
+              --from=50m
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=50m&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
         # Fires if there were no user messages for 3h at a time that usually has some.
@@ -820,7 +820,7 @@ spec:
               Either users cannot reach the bot, or its events are not reaching the exporter.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotTrafficStopped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              --from=6h
+              --from=3h
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-6h&var-smoothing=3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
         # Fires if there were no user messages for 3d at a time that usually has some.
@@ -850,7 +850,7 @@ spec:
               Either users cannot reach the bot, or its events are not reaching the exporter.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotTrafficStopped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
-              --from=6d
+              --from=3d
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-6d&var-smoothing=3d&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
         # Fires if the bot gets less than about 15% of its usual user messages.
