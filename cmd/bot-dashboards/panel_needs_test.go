@@ -147,6 +147,9 @@ func (d simulatedTraffic) without(n emptypanels.Need) visibleValues {
 func (s visibleValues) observe(set *collectors.Set) {
 	for _, f := range set.Families() {
 		d := f.Def()
+		if d == collectors.ProactiveMessages { // it is only subtracted, so no panel needs it
+			continue
+		}
 		if s[d] == nil {
 			s[d] = map[[2]string]bool{}
 		}
