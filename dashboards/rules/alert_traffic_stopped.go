@@ -114,7 +114,7 @@ func (t trafficAlert) add(w Duration, stopped promql.Expr, usual, threshold stri
 	stopped = t.unlessHoliday(t.unlessMuted(stopped, w), w)
 	t.sel.addAlert(Alert{
 		Window: w.String(), Module: "traffic", Settings: t.s, period: w, Expr: stopped, comment: comment,
-		whyStart: " --from=" + w.String(), // an earlier start would count the messages before the silence
+		whyStart:    " --from=" + w.String(), // an earlier start would count the messages before the silence
 		Summary:     botChannelPrefix + "no user messages for " + w.amount() + " or more, although " + usual + ".",
 		Description: trafficDescription, Meaning: trafficMeaning,
 		Threshold: fmt.Sprintf("there were no user messages for %s at a time that usually has some. "+
