@@ -28,8 +28,8 @@ func TrailingWindow(t *testing.T, d dashboards.Dashboard, v dashboards.View, sel
 	t.Helper()
 	values := map[string]string{}
 	var query, pattern string
-	for _, variable := range d.Classic.Templating.List {
-		switch variable.Name {
+	for i := range d.Classic.Templating.List {
+		switch variable := &d.Classic.Templating.List[i]; variable.Name {
 		case "smoothing", "incident":
 			values[variable.Name] = *variable.Current.Value.String
 		case "trailing":

@@ -81,8 +81,8 @@ func New(cfg collectors.Config, o Options) (*Reader, *collectors.Set) {
 func NewSeveral(cfg collectors.Config, options ...Options) (readers []*Reader, _ *collectors.Set) {
 	set := collectors.New(cfg)
 	set.StopBaselines()
-	for _, o := range options {
-		readers = append(readers, newReader(cfg, set, o))
+	for i := range options {
+		readers = append(readers, newReader(cfg, set, options[i]))
 	}
 	set.OnFact(func(f *session.Fact) {
 		for _, r := range readers {
