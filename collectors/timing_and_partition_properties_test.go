@@ -136,8 +136,8 @@ func TestBurstChangesNothing(t *testing.T) {
 
 // TestPartitionsAddUp splits a stream by user between two Sets, and restarts them periodically. The
 // sum of their metrics, including the distinct users, must equal the metrics of the whole stream
-// and match the reference implementation. Gauges in seconds and the gauges for alerts cannot be
-// summed, so they are skipped.
+// and match the reference implementation. Gauges in seconds and the baselines, which each
+// partition learns for itself, cannot be summed, so they are skipped.
 func TestPartitionsAddUp(t *testing.T) {
 	for seed := range scaled[int64](5, 1) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -159,7 +159,10 @@ func TestPartitionsAddUp(t *testing.T) {
 					sum[id] += v
 				}
 			}
-			running := metricNames(func(d *metric.Def) bool { return isAgeGauge(d) || slices.Contains(alertGauges, d) })
+			running := metricNames(isAgeGauge)
+			for _, d := range BaselineMetrics {
+				running = append(running, d.Name)
+			}
 			notAdded := func(id string, _ float64) bool { return hasAnyPrefix(id, running) }
 			maps.DeleteFunc(want, notAdded)
 			maps.DeleteFunc(sum, notAdded)

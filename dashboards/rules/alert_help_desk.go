@@ -9,21 +9,23 @@ const (
 )
 
 // deskHours adapts the fixed rules on handover requests to office hours.
-type deskHours struct{ acceptances *collectors.Baseline }
+type deskHours struct {
+	acceptances     *collectors.Baseline
+	waits, requests collectors.KPI
+}
 
 // unlessBacklog removes the help desks whose long waits come from a time in which they were closed, or from an outage that has alerted.
 // A slow desk may accept too few requests for the minimum count, so a longer window with enough requests can confirm the long waits.
 func (d deskHours) unlessBacklog(sel selection, a *Alert, s Quantile) {
-	waits := collectors.WaitForOperator
-	enoughAccepted := sel.count(waits.Denominator, s.Window, 0).Where(">=", s.MinCount)
+	enoughAccepted := sel.count(d.waits.Denominator, s.Window, 0).Where(">=", s.MinCount)
 
 	long := 4 * s.Window
-	lasts := sel.withMinCount(sel.quantileAbove(waits, s, long), collectors.Takeovers.Numerator, long, 0, s.MinCount)
+	lasts := sel.withMinCount(sel.quantileAbove(d.waits, s, long), d.requests.Numerator, long, 0, s.MinCount)
 	applies := incidentAlert{baseline: d.acceptances}.series(sel.scope, collectors.ThresholdApplies)
 	mostlyExempt := applies.EachOver("avg_over_time", long.window()).Where("<", 0.5)
 	lasts = lasts.Unless(mostlyExempt, sel.perBot()...)
 
-	a.Expr = sel.quantileAbove(waits, s, s.Window).And(enoughAccepted.Or(lasts))
+	a.Expr = sel.quantileAbove(d.waits, s, s.Window).And(enoughAccepted.Or(lasts))
 	a.Expr = sel.unlessExempt(a.Expr, d.acceptances)
 	outage := sel.firing(waitLong).Is(alertWindow, "now").Is(alertSeverity, sel.settings.common().Severity)
 	a.Expr = a.Expr.Unless(outage.EachOver("last_over_time", hour.window()), sel.perBot()...)

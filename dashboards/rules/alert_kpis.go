@@ -49,7 +49,7 @@ func kpiAlerts() []alertSpec {
 			counted: "accepted handover requests",
 			impact:  "Users are waiting too long for a human agent.",
 			meaning: "Users wait a long time before a human agent accepts their handover request.",
-			refine:  deskHours{collectors.AcceptancesBaseline}.unlessBacklog,
+			refine:  deskHours{collectors.AcceptancesBaseline, collectors.WaitForOperator, collectors.Takeovers}.unlessBacklog,
 		}.high),
 		// This alert checks the longest current wait for a human agent. A long wait alone proves
 		// little: the user may have left, or no agent may be on duty at night or on holidays. The
@@ -91,7 +91,7 @@ func kpiAlerts() []alertSpec {
 			parts:    "were missed, which means that the chat closed before a human agent joined",
 			meaning:  "Many users ask for a human agent, but their chats close before a human agent accepts the request.",
 			reported: collectors.All(collectors.HandoverWait),
-			refine:   deskHours{collectors.AcceptancesBaseline}.unlessWorking,
+			refine:   deskHours{acceptances: collectors.AcceptancesBaseline}.unlessWorking,
 		}.high).explainedBy("BotEventsMissing"),
 
 		// Chats

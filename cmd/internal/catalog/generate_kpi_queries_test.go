@@ -1,4 +1,4 @@
-package promql
+package catalog
 
 import (
 	"fmt"
@@ -11,10 +11,9 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
-
-//go:generate go test -count=1 -run ^TestReferenceQueriesAreCurrent$ -generate .
 
 // plainQuery returns a KPI's quotient for each bot over a day, without the checks that dashboards and reports add.
 func plainQuery(t *testing.T, k collectors.KPI) string {
@@ -26,9 +25,9 @@ func plainQuery(t *testing.T, k collectors.KPI) string {
 	if k.Windowed() {
 		k = k.Where(collectors.Window, "1d")
 	}
-	e := Scope{}.Count(k.Numerator, "1d", "", by...)
+	e := promql.Scope{}.Count(k.Numerator, "1d", "", by...)
 	if len(k.Denominator.Series) > 0 {
-		e = e.Div(Scope{}.Count(k.Denominator, "1d", "", by...))
+		e = e.Div(promql.Scope{}.Count(k.Denominator, "1d", "", by...))
 	}
 	text, err := e.PromQL()
 	require.NoError(t, err, k.Name)
@@ -37,13 +36,13 @@ func plainQuery(t *testing.T, k collectors.KPI) string {
 	return text
 }
 
-func TestReferenceQueriesAreCurrent(t *testing.T) {
+func TestKPIQueryListIsCurrent(t *testing.T) {
 	var kpis []collectors.KPI
 	for _, m := range collectors.Catalog() {
 		kpis = slices.Concat(kpis, m.KPIs, m.Headlines)
 	}
 	// No module lists these KPIs, because reports do not show them.
-	kpis = append(kpis, collectors.NewUserRate, collectors.MessagesPerUserPerDay, collectors.ChatsWithoutRecontact, collectors.Takeovers,
+	kpis = append(kpis, collectors.NewUserRate, collectors.MessagesPerUserPerDay, collectors.ChatsWithoutRecontact,
 		collectors.NegativeShare, collectors.Reviewable, collectors.RatedShare, collectors.SurveysShown, collectors.RejectedEvents,
 		collectors.AverageEventDelay)
 
@@ -53,5 +52,5 @@ func TestReferenceQueriesAreCurrent(t *testing.T) {
 	}
 	slices.Sort(queries)
 	queries = slices.Compact(queries)
-	golden.GeneratedSection(t, "../../deploy/docs/reference/kpis.md", "queries", "```promql\n"+strings.Join(queries, "\n")+"```\n")
+	golden.GeneratedSection(t, referenceDir+"kpis.md", "queries", "```promql\n"+strings.Join(queries, "\n")+"```\n")
 }
