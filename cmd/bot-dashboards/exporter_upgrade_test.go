@@ -105,6 +105,7 @@ func testUpgrade(t *testing.T, program, released string) (repeat bool) {
 		for i, e := range all {
 			list[i].Ready()
 			list[i].Applied(events.stored[e.partition])
+			list[i].Ready()
 		}
 		return list
 	}

@@ -43,6 +43,7 @@ func TestBaselinesAreSeededOnceAfterEachUpgrade(t *testing.T) {
 				broker, after := p.broker(day + 0.1)
 				d = startServe(t, storage, broker)
 				d.waitForSequence(after)
+				d.Ready()
 				require.EqualValues(t, after-before, d.value(observations, `kpi="handover"`), "every new chat has a usual value")
 				require.Zero(t, d.Stop(syscall.SIGTERM))
 				require.NotContains(t, d.Err.String(), "seeded the baselines")
@@ -150,6 +151,7 @@ func TestUpgradeKeepsHabitualRetriesAndANewSignalUsual(t *testing.T) {
 	broker, n = p.broker(29)
 	d = startServe(t, storage, broker)
 	d.waitForSequence(n)
+	d.Ready()
 	for _, kpi := range []string{`kpi="tool_errors"`, `kpi="handover"`} {
 		require.Positive(t, d.value(collectors.RecentRate.Name, kpi), kpi)
 	}

@@ -188,6 +188,7 @@ func TestPageIsRightAfterTheTimeZoneHasChanged(t *testing.T) {
 	broker, n = p.broker(30)
 	d = startServe(t, "--storage.path="+dir, broker, "--time.zone=America/St_Johns")
 	d.waitForSequence(n)
+	d.Ready()
 	p.checkPage(d)
 }
 
@@ -205,6 +206,7 @@ func TestHistoryIsFilledOnceAfterEachUpgrade(t *testing.T) {
 			d = startServe(t, append(flags, broker)...)
 		}
 		d.waitForSequence(n)
+		d.Ready() // A release had other default settings, so the KPIs wait for a checkpoint.
 		require.EqualValues(t, n, d.value("bot_events_total"))
 		status, page := d.Get(p.query(1, 2)) // waits for the fill
 		require.Equal(t, http.StatusOK, status, page)

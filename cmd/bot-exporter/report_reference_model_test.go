@@ -186,7 +186,8 @@ var kpiRules = map[string]func(*referencePeriod) float64{
 		return c.increase("bot_chats_outcome_total", `outcome="abandoned"`) / engagedChats(c)
 	},
 	"Fallback rate": func(c *referencePeriod) float64 {
-		return c.increase("bot_fallbacks_total") / c.increase("bot_messages_total", `sender="bot"`)
+		replies := c.increase("bot_messages_total", `sender="bot"`) - c.increase("bot_proactive_messages_total")
+		return c.increase("bot_fallbacks_total") / replies
 	},
 	"Average time to the assistant's answer": func(c *referencePeriod) float64 { return c.mean("bot_response_seconds", `sender="bot"`) },
 	"Reply rate of outreach": func(c *referencePeriod) float64 {

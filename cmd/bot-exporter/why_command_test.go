@@ -38,7 +38,7 @@ func TestWhyFindsAFailingTool(t *testing.T) {
 	for args, wantText := range map[string]string{
 		"botchatsabandoned": `^Since 2026-03-02 \d\d:\d\d UTC, \d\d% of \d+ chats were abandoned, compared with \d+% before\.\n\n` +
 			`Likely cause: tool "orders": time out\n  \d+% of \d+ matching chats were abandoned\. There were no matching chats before\.\n  Example chats: c-\w+ and c-\w+\n`,
-		"Abandoned --bot=shop --from=2026-03-02T11:00:00Z":            `^Since 2026-03-02 11:13 UTC, \d+% of \d+ chats were abandoned, compared with \d+% before\.\nThe problem began later than --from\.\n\nLikely cause: tool "orders": time out\n`,
+		"Abandoned --bot=shop --from=2026-03-02T10:45:00Z":            `^Since 2026-03-02 11:13 UTC, \d+% of \d+ chats were abandoned, compared with \d+% before\.\nThe problem began later than --from\.\n\nLikely cause: tool "orders": time out\n`,
 		"BotSilent --chat-url=https://crm.example/?chat={chat}&tab=1": `\n  Example chats: https://crm\.example/\?chat=c-\w+&tab=1 and `,
 		"BotChatsAbandoned --to=2026-03-02":                           `^Since .* UTC, \d\d% of \d+ chats were abandoned`, // --to includes the whole day.
 		"BotCSATLow": `^Overall, \d+% of \d+ CSAT ratings were 3 or lower on the 5-point scale\.\n\nNo likely cause was found\.\n` +
@@ -122,7 +122,7 @@ func TestWhyDistinguishesTypesOfCauses(t *testing.T) {
 			}
 			return "desktop", 0.04
 		},
-		`Likely cause: release "2026-12-23 23:50 UTC"\n  [56]\d% of 211 matching bot messages were fallbacks, compared with \d+% before\.\n  Example chats: c\d+ and c\d+\n` +
+		`Likely cause: release "2026-12-23 23:50 UTC" \(released at about that time\)\n  [56]\d% of 211 matching bot messages were fallbacks, compared with \d+% before\.\n  Example chats: c\d+ and c\d+\n` +
 			`\nThe bot shop had a release at 2026-12-23 23:50 UTC\. To check that release, run: \S+ verdict --from=2026-12-23T23:50:00Z --bot=shop --channel=web --events=\S+/events\.ndjson\n$`: func() (string, float64) {
 			return []string{"desktop", "mobile"}[rng.IntN(2)], 0.6
 		},

@@ -54,6 +54,6 @@ func TestLargeFilesLoadInBoundedTime(t *testing.T) {
 	}
 	defer watchdog.Watch("names")()
 	c := Defaults()
-	require.ErrorContains(t, c.Load(strings.NewReader("chats: {idle_timeouts: {"+names.String()+"}}")), "it must have at most 220")
+	require.ErrorContains(t, c.Load(strings.NewReader("chats: {idle_timeouts: {"+names.String()+"}}")), "it must have at most 223")
 	require.Error(t, c.Load(strings.NewReader("{"+names.String()+"}")))
 }

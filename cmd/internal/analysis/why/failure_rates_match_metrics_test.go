@@ -56,7 +56,7 @@ func TestSharesEqualMetrics(t *testing.T) {
 		"BotHandoverFell":         {`bot_chats_started_total -bot_handover_chats_total`, `bot_chats_started_total`},
 		"BotHandoverUnanswered":   {`bot_handover_unanswered_total`, `bot_handover_unanswered_total bot_handover_wait_seconds_count`},
 		"BotHandoverWaitLong":     {``, `bot_handover_wait_seconds_count`},
-		"BotFallbackRateHigh":     {`bot_fallbacks_total`, `bot_messages_total.*"bot"`},
+		"BotFallbackRateHigh":     {`bot_fallbacks_total`, `bot_messages_total.*"bot" -bot_proactive_messages_total`},
 		"BotAnswersSlow":          {``, `bot_response_seconds_count.*sender="bot"`},
 		"BotNegativeFeedbackHigh": {`bot_feedback_ratings.*"negative"`, `bot_feedback_ratings.*"(negative|positive)"`},
 		"BotCSATLow":              {`bot_csat_votes.*score="[123]"`, `bot_csat_votes`},
