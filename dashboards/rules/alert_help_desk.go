@@ -1,6 +1,10 @@
 package rules
 
-import "github.com/bot-exporter/bot-exporter/collectors"
+import (
+	"fmt"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+)
 
 const (
 	waitLong       = "BotHandoverWaitLong"
@@ -20,7 +24,9 @@ func (d deskHours) unlessBacklog(sel selection, a *Alert, s Quantile) {
 	enoughAccepted := sel.count(d.waits.Denominator, s.Window, 0).Where(">=", s.MinCount)
 
 	long := 4 * s.Window
-	lasts := sel.withMinCount(sel.quantileAbove(d.waits, s, long), d.requests.Numerator, long, 0, s.MinCount)
+	stricter := s // otherwise, chance would fire the alert for a small desk with a few long waits
+	stricter.Quantile = round(0.8 * s.Quantile)
+	lasts := sel.withMinCount(sel.quantileAbove(d.waits, stricter, long), d.requests.Numerator, long, 0, s.MinCount)
 	applies := incidentAlert{baseline: d.acceptances}.series(sel.scope, collectors.ThresholdApplies)
 	mostlyExempt := applies.EachOver("avg_over_time", long.window()).Where("<", 0.5)
 	lasts = lasts.Unless(mostlyExempt, sel.perBot()...)
@@ -29,7 +35,8 @@ func (d deskHours) unlessBacklog(sel selection, a *Alert, s Quantile) {
 	a.Expr = sel.unlessExempt(a.Expr, d.acceptances)
 	outage := sel.firing(waitLong).Is(alertWindow, "now").Is(alertSeverity, sel.settings.common().Severity)
 	a.Expr = a.Expr.Unless(outage.EachOver("last_over_time", hour.window()), sel.perBot()...)
-	a.Threshold += ", or else the last " + long.String() + " must be as slow and have that many requests"
+	a.Threshold += fmt.Sprintf(". With fewer, the last %s must have that many requests, and a p%v above the threshold", long,
+		round(100*stricter.Quantile))
 	a.Threshold += ". It does not fire while the help desk works off the requests of its closed hours, or of an outage that has alerted"
 	a.comment = "The longer window is for a desk with few acceptances. A known backlog does not count."
 	a.KeepFiring = hour // a slow desk hovers around the minimum count

@@ -128,7 +128,7 @@ spec:
             histogram_quantile(0.75, sum by (cluster, namespace, job, bot, channel, le) (max without (instance, pod) (increase(bot_handover_wait_seconds_bucket[1h])))) > 300
             and (
               sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[1h]))) >= 20
-              or histogram_quantile(0.75, sum by (cluster, namespace, job, bot, channel, le) (max without (instance, pod) (increase(bot_handover_wait_seconds_bucket[4h])))) > 300
+              or histogram_quantile(0.6, sum by (cluster, namespace, job, bot, channel, le) (max without (instance, pod) (increase(bot_handover_wait_seconds_bucket[4h])))) > 300
               and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_requests_total{via="takeover"}[4h]))) >= 20
               unless on (cluster, namespace, job, bot, channel) avg_over_time(bot_threshold_applies{kpi="acceptances"}[4h]) < 0.5
             )
