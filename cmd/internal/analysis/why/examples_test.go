@@ -49,7 +49,7 @@ func stepEvent(t *testing.T, step string) event.Event {
 	amount := uint64(1e9 * number(args[2]))
 	e, ok := map[string]event.Event{
 		"start":    {Kind: event.ChatStarted},
-		"ask":      {Kind: event.MessageUser, Input: event.InputText},
+		"ask":      {Kind: event.MessageUser, Input: event.InputText, Topic: args[1]},
 		"reply":    {Kind: event.MessageBot},
 		"fallback": {Kind: event.MessageBot, Fallback: true},
 		"end":      {Kind: event.ChatEnded},
@@ -87,7 +87,8 @@ func cohortEvents(t *testing.T, line string) (list []*event.Event) {
 		e.Time, e.HasTime = int64(elapsed), true
 		e.Source, e.Version = with["source"], with["version"]
 		e.Bot, e.Channel = with["bot"], with["channel"]
-		e.Topic, e.Segment, e.Language = with["topic"], with["segment"], with["language"]
+		e.Topic = cmp.Or(e.Topic, with["topic"])
+		e.Segment, e.Language = with["segment"], with["language"]
 		script = append(script, e)
 	}
 	count := time.Duration(number(words[1]))

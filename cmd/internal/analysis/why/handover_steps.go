@@ -1,6 +1,10 @@
 package why
 
-import "github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+import (
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+)
 
 // A handover step is the way to a human agent, such as an agent "handover", a tool "transfer_to_human" or a topic "talk_to_human".
 // Unhappy users take that way whatever has gone wrong, so more traffic there is a symptom. A step is a cause only if its own
@@ -27,9 +31,32 @@ func (s *sample) findHandoverSteps(end int) (ids []int) {
 		}
 		others := Share{Bad: all.Bad - own.Bad, All: all.All - own.All}
 		// If a bot hands over most of its chats, that says nothing about one attribute.
-		if own.Percent() >= max(100*minStepShare, 2*others.Percent()) {
+		leadsToHuman := own.Percent() >= max(100*minStepShare, 2*others.Percent())
+		if !leadsToHuman {
+			continue
+		}
+		// Some topics, such as a fraud report, always need a human agent. Unlike a step, such a topic is what users come for, and
+		// most handovers happen without it.
+		isHardTopic := own.Bad < others.Bad && s.opensChats(uint32(n), end)
+		if !isHardTopic {
 			ids = append(ids, n)
 		}
 	}
 	return ids
+}
+
+// opensChats reports whether an attribute is the first topic in most of its chats in s.cases[from:].
+func (s *sample) opensChats(id uint32, from int) bool {
+	var first, all float64
+	for i := from; i < len(s.cases); i++ {
+		in := &s.cases[i]
+		if !slices.Contains(in.factors, id) {
+			continue
+		}
+		all++
+		if in.firstTopic == id {
+			first++
+		}
+	}
+	return first > mostCases*all
 }

@@ -36,6 +36,20 @@ func TestTheWayToAHumanIsNoCause(t *testing.T) {
 0-8 240 topic=cancel ask reply handover
 0-8 160 topic=cancel ask reply
 8-10 100 topic=cancel ask reply handover`, `topic "cancel"`},
+		"a surge of a topic that needs a human": {"Chat handover rate", `8-10 60 topic=b ask reply
+0-8 16 topic=fraud ask reply handover
+0-8 4 topic=fraud ask reply
+8-10 48 topic=fraud ask reply handover
+8-10 12 topic=fraud ask reply`, `topic "fraud"`},
+		"more users ask for a human later in their chats": {"Chat handover rate", `8-10 60 topic=b ask reply
+0-10 20 topic=human ask reply handover
+0-10 5 topic=human ask reply
+8-10 30 topic=a ask reply ask:human reply handover
+8-10 18 topic=b ask reply ask:human reply handover`, ""},
+		"the request for a human replaces the topic": {"Chat handover rate", `8-10 60 topic=b ask reply
+0-8 80 topic=human ask reply handover
+0-8 10 topic=human ask reply
+8-10 90 topic=human ask reply handover`, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cases, _ := explainExample(t, c.kpi+" --from=8"+usual+c.traffic)
