@@ -22,10 +22,7 @@ type Scope struct {
 // the chats up to reach before and after them.
 func (in *Events) ScopeOfChats(period timetext.TimeRange, reach time.Duration) Scope {
 	c := &in.Config.KPIs.Session
-	margin := max(c.MaxPast, c.IdleTimeout, c.OperatorTimeout)
-	for _, timeout := range c.IdleTimeouts {
-		margin = max(margin, timeout)
-	}
+	margin := max(c.MaxPast, c.LongestTimeout())
 	s := Scope{lateRatings: true}
 	if !period.From.IsZero() {
 		s.From = period.From.Add(-margin - reach)
