@@ -379,6 +379,7 @@ bench: $(TOOLS)/nats-server $(TOOLS)/bento $(TOOLS)/prometheus ## Measure speed,
 	$(GO) test -run '^$$' -bench 'LargeChatLog|LastHour' -benchtime 1x -timeout 30m ./cmd/bot-exporter
 	$(GO) test -run '^$$' -bench WhyOnLargeStream -benchtime 1x -timeout 30m ./cmd/bot-exporter
 	$(GO) test -run '^$$' -bench . -benchtime 1x -timeout 30m ./cmd/internal/causes
+	$(GO) test -run '^$$' -bench DownloadOfADay -benchtime 3x ./cmd/internal/daemon
 	$(GO) test -run '^$$' -bench 'Scrape$$/^100000$$' ./exporter/web
 	PROMETHEUS=$(TOOLS)/prometheus $(GO) test -run '^$$' -bench 'DashboardWeek|Rules' -benchtime 1x -timeout 30m ./cmd/bot-dashboards
 	$(GO) test -run '^$$' -bench Encoders ./exporter/expose

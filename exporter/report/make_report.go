@@ -32,8 +32,9 @@ type Report struct {
 	// The caller of Make sets these fields if the page should suggest commands.
 	Why   WhyCommand
 	Chats ChatsCommand
-	// DownloadsSince is the time of the oldest stored event. If it is set, a served page links to the chats of each feedback type.
-	DownloadsSince time.Time
+	// DownloadsSince is the time of the oldest stored event. If it is set, a served page links to its chats.
+	DownloadsSince   time.Time
+	IsFromPrometheus bool // the figures have another source than the downloads
 
 	catalog       []*collectors.Module // the modules, with only the KPIs and breakdowns that the report shows
 	selected      Period               // the period before it was rounded or shortened

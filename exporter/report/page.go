@@ -17,6 +17,9 @@ func (r *Report) Page(c htmlpage.Controls) (htmlpage.Parts, error) {
 	c.Now = c.Now.In(r.Period.From.Location())
 	view := newForm(c, r.Period.requested)
 	view.Downloads = []htmlpage.Link{{Text: "CSV", URL: c.URL("csv")}, {Text: "JSON", URL: c.URL("json")}}
+	if r.hasDownloads() {
+		view.Downloads = append(view.Downloads, htmlpage.Link{Text: "chats", URL: r.chatsURL(c)})
+	}
 	return r.page(view).Render()
 }
 

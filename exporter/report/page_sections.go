@@ -50,7 +50,7 @@ func (b *pageBuilder) sections() (list []htmlpage.Section) {
 }
 
 func (b *pageBuilder) section(module string, kpis [][]Row) htmlpage.Section {
-	s := htmlpage.Section{ID: anchor(module), Title: module, Compared: b.compared, Export: b.chatsExport(kpis), Omissions: omissionNotes(kpis)}
+	s := htmlpage.Section{ID: anchor(module), Title: module, Compared: b.compared, Omissions: omissionNotes(kpis)}
 	for _, rows := range kpis {
 		first := &rows[0]
 		if first.description != "" && !first.unknown() {
@@ -87,12 +87,13 @@ func (b *pageBuilder) section(module string, kpis [][]Row) htmlpage.Section {
 		}
 		t.Note = strings.TrimSpace(t.Remark + " " + t.Note)
 		view := b.table(t, len(t.Columns))
-		b.linkToChats(&view)
+		b.linkToChats(&view, t.items)
 		if module == "Topics" { // A phone shows only the first columns, and CSV and JSON must keep the declared order.
 			view.StartWith("Containment rate")
 		}
 		s.Tables = append(s.Tables, view)
 	}
+	s.Export = b.chatsExport(kpis, s.Tables)
 	// Below a short list of figures, the chart leaves room for a table next to it.
 	s.Stacked = len(s.Tables) > 0 && s.Tables[0].Width != "full" && len(s.Figures) > 0 && len(s.Figures) <= maxStackedFigures
 	s.Chart = b.leadChart(kpis)

@@ -32,6 +32,7 @@ type Table struct {
 
 	hasShortNames bool           // the names in the first column are already truncated
 	changes       []columnChange // shown only on the page
+	items         []string       // the label values of each row, encoded by joinLabels; nil unless the table shows a breakdown
 	rowIDs        []string       // the element ID of each row; nil unless "What got worse" can link to the rows
 }
 
@@ -246,6 +247,7 @@ func (g *grid) table(module string) Table {
 			cells = append(cells, Cell{Text: text, Value: v})
 		}
 		t.Rows = append(t.Rows, cells)
+		t.items = append(t.items, row.item)
 		if g.Splits != nil {
 			t.rowIDs = append(t.rowIDs, rowAnchor(g.Title, row.item))
 		}

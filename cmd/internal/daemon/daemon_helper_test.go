@@ -57,7 +57,7 @@ type testDaemon struct {
 	logged *testLog
 }
 
-func parseDaemon(t *testing.T, args ...string) testDaemon {
+func parseDaemon(t testing.TB, args ...string) testDaemon {
 	t.Helper()
 	app := kingpin.New("bot-exporter", "").DefaultEnvars()
 	flags := addServeFlags(app)
@@ -125,7 +125,7 @@ func (d testDaemon) start(t *testing.T) (address string, stop func()) {
 }
 
 // newEngine returns an engine with the daemon's settings and storage, but does not run it.
-func (d testDaemon) newEngine(t *testing.T) (*engine.Engine, *storage.Store) {
+func (d testDaemon) newEngine(t testing.TB) (*engine.Engine, *storage.Store) {
 	t.Helper()
 	store, err := storage.Open(storage.Config{Dir: cli.CheckpointDir(d.storagePath)})
 	require.NoError(t, err)

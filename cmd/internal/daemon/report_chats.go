@@ -16,6 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/throttle"
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
@@ -67,11 +68,12 @@ type chatDownloads struct {
 	webConfigFile string
 }
 
-var errStreamTooLarge = &reportpage.Error{Status: http.StatusUnprocessableEntity, Title: "The stream is too large",
-	Text: "The exporter cannot replay so many events while it is counting. Run bot-exporter chats --feedback=TYPE instead."}
+var errStreamTooLarge = &reportpage.Error{Status: http.StatusUnprocessableEntity, Title: "The download is too large",
+	Text: "The exporter cannot replay so many events while it is counting. Choose a shorter period, or run bot-exporter chats."}
 
 var errStreamUnavailable = &reportpage.Error{Status: http.StatusServiceUnavailable, Title: "The stream is unavailable",
-	Text: "Chat downloads read the events from NATS. Check the exporter's status page, and try again."}
+	Text: "Chat downloads read the events from NATS. Check the exporter's status page, and that the limits of NATS leave room for " +
+		"another connection and consumer. Then try again."}
 
 // Allow reads the web configuration for each request, as the server does, because its users can be removed at any time.
 func (c chatDownloads) Allow(r *http.Request) *reportpage.Error {
@@ -94,33 +96,51 @@ func (c chatDownloads) Since(ctx context.Context) (time.Time, error) {
 		return time.Time{}, errors.Join(errStreamUnavailable, err)
 	case extent.Messages == 0:
 		return time.Time{}, fmt.Errorf("%w: the stream is empty", report.ErrNoData)
-	case extent.Messages > c.maxMessages:
-		return time.Time{}, errStreamTooLarge
 	default:
 		return extent.From, nil
 	}
 }
 
-func (c chatDownloads) Write(ctx context.Context, w io.Writer, of report.Pair, closed timetext.TimeRange, feedback string) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	cfg := c.engine.ConfiguredSettings().KPIs
-	rows, set := chats.NewRows(cfg)
-	rows.Bot = of.Bot
-	rows.Channel = of.Channel
-	source := c.events(cancel, report.Period{}, count.StreamOptions{MaxMessages: c.maxMessages, Progress: func(_, _ uint64) {}})
-	_, err := source.Run(ctx, set)
-	if errors.Is(err, throttle.ErrMemory) {
-		return errStreamTooLarge
-	}
-	if isReadFailure(err) {
+func (c chatDownloads) Write(ctx context.Context, w io.Writer, of report.Pair, closed timetext.TimeRange,
+	s reportpage.ChatSelection) error {
+	since, err := c.Since(ctx)
+	if err != nil {
 		return err
+	}
+	cfg := c.engine.ConfiguredSettings().KPIs
+	table := chats.Table{Closed: closed, Of: s.ChatFilter, Zone: cfg.Session.Location, Excel: s.Excel}
+	rows, err := chats.ReadClosed(ctx, cfg, chats.Stream{Since: since, Read: c.read}, of, table)
+	var tooLarge *count.TooLargeError
+	switch {
+	case errors.Is(err, throttle.ErrMemory) || errors.As(err, &tooLarge):
+		return errors.Join(errStreamTooLarge, err)
+	case isReadFailure(err):
+		return errors.Join(errStreamUnavailable, err)
+	case !rows.Seen() && !c.hasCounted(of):
+		return fmt.Errorf("%w: no event has the selected bot and channel", report.ErrNoData)
 	}
 	rows.Senders.Add(c.counted().Senders)
 	rows.Finish()
-	if err := rows.CheckFilterMatched(set); err != nil {
-		return fmt.Errorf("%w: %w", report.ErrNoData, err)
-	}
-	_, err = rows.Write(w, chats.Table{Closed: closed, Feedback: []string{feedback}, Zone: cfg.Session.Location})
+	_, err = rows.Write(w, table)
 	return err
+}
+
+func (c chatDownloads) read(ctx context.Context, set *collectors.Set, span timetext.TimeRange) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	o := count.StreamOptions{Ranges: []timetext.TimeRange{span}, MaxMessages: c.maxMessages, Progress: func(_, _ uint64) {}}
+	_, err := c.events(cancel, report.Period{}, o).Run(ctx, set)
+	return err
+}
+
+// hasCounted reports whether the exporter knows the bot and the channel, which may have been quiet around the selected period.
+func (c chatDownloads) hasCounted(of report.Pair) (found bool) {
+	c.engine.Read(func(set *collectors.Set) {
+		bots, _ := set.Bots()
+		channels, _ := set.Channels()
+		hasBot := of.Bot == "" || slices.Contains(bots, of.Bot)
+		hasChannel := of.Channel == "" || slices.Contains(channels, of.Channel)
+		found = hasBot && hasChannel
+	})
+	return found
 }

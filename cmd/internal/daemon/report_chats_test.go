@@ -21,10 +21,14 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"golang.org/x/text/encoding/unicode"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/web/reportpage"
 )
 
 const (
@@ -36,38 +40,67 @@ const (
 func ratedChats(t *testing.T) (server, day string) {
 	midnight := today.AddDate(0, 0, -3)
 	var events strings.Builder
-	chat := func(minute time.Duration, sender, rating string) {
+	chat := func(minute time.Duration, sender, rating, fields string) {
 		at := midnight.Add(minute * time.Minute)
 		sender = "/test " + sender
-		events.WriteString(commandtest.EventLine(at, sender, "message.user", ""))
+		events.WriteString(commandtest.EventLine(at, sender, "message.user", fields))
 		events.WriteString(commandtest.EventLine(at, sender, "feedback.given", `,"message":"m","rating":"`+rating+`"`))
 		events.WriteString(commandtest.EventLine(at.Add(2*time.Minute), sender, "chat.ended", ""))
 	}
-	chat(-600, "shop web earlier", "negative")
-	chat(-1, "shop web overnight", "negative")
-	chat(60, "shop web =1+1", "negative")
-	chat(70, "shop web happy", "positive")
-	chat(80, "shop sms by-sms", "negative")
-	chat(90, "bank web of-bank", "negative")
-	chat(24*60-2, "shop web ends-at-midnight", "negative")
-	chat(25*60, "shop web later", "negative")
+	chat(-600, "shop web earlier", "negative", "")
+	chat(-1, "shop web overnight", "negative", "")
+	chat(60, "shop web =1+1", "negative", "")
+	chat(70, "shop web +4915112345678", "positive", `,"topic":"returns & refunds","segment":"gold plan"`)
+	events.WriteString(commandtest.EventLine(midnight.Add(73*time.Minute), "/test shop web unheard", "message.bot", `,"proactive":true`))
+	events.WriteString(commandtest.EventLine(midnight.Add(74*time.Minute), "/test shop web silent", "chat.started", ""))
+	chat(80, "shop sms by-sms", "negative", "")
+	chat(90, "bank web of-bank", "negative", "")
+	chat(24*60-2, "shop web ends-at-midnight", "negative", "")
+	chat(25*60, "shop web later", "negative", "")
 	return commandtest.ServeEvents(t, events.String()).URL(), midnight.Format(time.DateOnly)
 }
 
-var linkToChats = regexp.MustCompile(`<a href="(report[^"]*format=chats[^"]*)">([a-z ]+)</a></th><td data-value="(\d+)"`)
+var (
+	linkToAllChats = regexp.MustCompile(`<a href="([^"]*)">Download chats</a>`)
+	linkToChats    = regexp.MustCompile(`<a href="(report[^"]*format=chats[^"]*)">([^<]+)</a></th>(.*)`)
+	firstCount     = regexp.MustCompile(`>(\d+)</td>`)
+)
+
+// chatIDs returns the cells of a download that hold the chat IDs.
+func chatIDs(t *testing.T, address string) (ids []string) {
+	file := get(t, address)
+	separator := ','
+	if strings.Contains(address, "format=chats-excel") {
+		var err error
+		file, err = unicode.UTF16(unicode.LittleEndian, unicode.ExpectBOM).NewDecoder().String(file)
+		require.NoError(t, err)
+		separator = '\t'
+	}
+	assert.NotContains(t, file, "u-", "user IDs")
+	reader := csv.NewReader(strings.NewReader(file))
+	reader.Comma = separator
+	rows, err := reader.ReadAll()
+	require.NoError(t, err)
+	for _, row := range rows[1:] {
+		ids = append(ids, row[slices.Index(rows[0], "chat")])
+	}
+	return ids
+}
 
 // downloadedChats follows the links of a page, checks each download against the number next to its link, and returns the chat IDs.
 func downloadedChats(t *testing.T, address, query string) map[string][]string {
 	ids := map[string][]string{}
-	for _, link := range linkToChats.FindAllStringSubmatch(get(t, address+"/report?"+query), -1) {
-		file := get(t, address+"/"+html.UnescapeString(link[1]))
-		assert.NotContains(t, file, "u-", "user IDs")
-		rows, err := csv.NewReader(strings.NewReader(file)).ReadAll()
-		require.NoError(t, err)
-		assert.Equal(t, link[3], strconv.Itoa(len(rows)-1), "%s in %s", link[2], query)
-		for _, row := range rows[1:] {
-			ids[link[2]] = append(ids[link[2]], row[slices.Index(rows[0], "chat")])
+	page := get(t, address+"/report?"+query)
+	for _, link := range linkToChats.FindAllStringSubmatch(page, -1) {
+		name := html.UnescapeString(link[2])
+		chats := chatIDs(t, address+"/"+html.UnescapeString(link[1]))
+		assert.Equal(t, firstCount.FindStringSubmatch(link[3])[1], strconv.Itoa(len(chats)), "%s in %s", name, query)
+		if chats != nil {
+			ids[name] = chats
 		}
+	}
+	if link := linkToAllChats.FindStringSubmatch(page); link != nil {
+		ids["all"] = chatIDs(t, address+"/"+html.UnescapeString(link[1]))
 	}
 	return ids
 }
@@ -77,14 +110,20 @@ func TestDownloadHasTheChatsThatThePageCounts(t *testing.T) {
 	address, _ := parseDaemon(t, "--nats.url="+server, "--storage.path="+t.TempDir(), enableDownloads, onLoopback).start(t)
 	period := "from=" + day + "&to=" + day
 
-	assert.Equal(t, map[string][]string{"only negative": {"overnight", "'=1+1", "ends-at-midnight"}, "only positive": {"happy"}},
-		downloadedChats(t, address, period+"&bot=shop&channel=web"))
-	assert.Len(t, downloadedChats(t, address, period)["only negative"], 5)
+	const phone, overnight, silent, last = `="+4915112345678"`, `="overnight"`, `="silent"`, `="ends-at-midnight"`
+	assert.Equal(t, map[string][]string{
+		"all":           {overnight, "'=1+1", phone, silent, last},
+		"only negative": {overnight, "'=1+1", last}, "only positive": {phone}, "none": {silent},
+		"abandoned": {overnight, "'=1+1", phone, last}, "unengaged": {silent},
+		"returns & refunds": {phone}, "gold plan": {phone},
+	}, downloadedChats(t, address, period+"&bot=shop&channel=web"))
 	assert.Len(t, downloadedChats(t, address, "from=7d")["only negative"], 7)
 	assert.NotEmpty(t, downloadedChats(t, address, ""))
 
-	for query, want := range map[string]int{"": 400, "&feedback=bad": 400, "&feedback=none&segment=a": 400, "&feedback=none&bot=x": 404} {
-		status, text := request(t, http.MethodGet, address+"/report?format=chats&"+period+query, "")
+	plain := address + "/report?format=chats&" + period
+	assert.Equal(t, []string{"overnight", "'=1+1", "by-sms", "of-bank", "ends-at-midnight"}, chatIDs(t, plain+"&feedback=only_negative"))
+	for query, want := range map[string]int{"&feedback=bad": 400, "&outcome=bad": 400, "&bot=x": 404, "&bot=bank&channel=sms": 200} {
+		status, text := request(t, http.MethodGet, plain+query, "")
 		assert.Equal(t, want, status, text)
 	}
 }
@@ -99,7 +138,7 @@ func TestPageSaysHowFarBackDownloadsReach(t *testing.T) {
 	assert.Contains(t, get(t, address+"/report?from=7d"), "reach back to "+since+", so downloads lack earlier chats")
 	expired := address + "/report?from=" + day + "&to=" + day
 	assert.Contains(t, get(t, expired), "cannot be downloaded, because the stored events reach back only to "+since)
-	assert.NotRegexp(t, linkToChats, get(t, expired))
+	assert.NotContains(t, get(t, expired), "format=chats")
 	status, text := request(t, http.MethodGet, expired+"&format=chats&feedback=only_negative", "")
 	assert.Equal(t, http.StatusNotFound, status, text)
 }
@@ -116,16 +155,38 @@ func TestRequestWithoutTheFlagGetsNoChats(t *testing.T) {
 	}
 }
 
-func TestDownloadsRefuseALargeOrMissingStream(t *testing.T) {
-	s := startStream(t, 2, 1)
-	reader := parseDaemon(t, s.flags()...).newStreamReader(nil)
-	reader.maxMessages = 1
-	_, err := chatDownloads{streamReader: reader}.Since(t.Context())
-	require.ErrorIs(t, err, errStreamTooLarge)
+func TestDownloadsRefuseALargePeriodOrAnUnavailableStream(t *testing.T) {
+	s := startStream(t, 30, 29, 28, 3, 2, 1)
+	d := parseDaemon(t, s.flags("--storage.path="+t.TempDir())...)
+	eng, _ := d.startEngine(t, s)
+	downloads := chatDownloads{streamReader: d.newStreamReader(eng)}
+	downloads.maxMessages = 3
+	download := func(days int) error {
+		period := timetext.TimeRange{From: today.AddDate(0, 0, -days), To: today}
+		return downloads.Write(t.Context(), io.Discard, report.Pair{}, period, reportpage.ChatSelection{})
+	}
+	require.NoError(t, download(2))
+	require.ErrorIs(t, download(40), errStreamTooLarge)
 
 	require.NoError(t, s.js.DeleteStream("EVENTS"))
-	_, err = chatDownloads{streamReader: reader}.Since(t.Context())
-	require.ErrorIs(t, err, errStreamUnavailable)
+	require.ErrorIs(t, download(2), errStreamUnavailable)
+}
+
+func TestDownloadWithoutAFreeConsumerNamesTheLimits(t *testing.T) {
+	testutil.Slow(t)
+	s := startStream(t, 1)
+	limited := nats.StreamConfig{Name: "FULL", Subjects: []string{"full"}, MaxConsumers: 1}
+	_, err := s.js.AddStream(&limited)
+	require.NoError(t, err)
+	_, err = s.js.AddConsumer(limited.Name, &nats.ConsumerConfig{Durable: "other", AckPolicy: nats.AckExplicitPolicy})
+	require.NoError(t, err)
+	_, err = s.js.Publish("full", nil)
+	require.NoError(t, err)
+	d := parseDaemon(t, "--nats.url="+s.server.URL(), "--nats.stream=FULL", "--nats.subjects=full", "--storage.path="+t.TempDir())
+	eng, _ := d.newEngine(t)
+	downloads := chatDownloads{streamReader: d.newStreamReader(eng)}
+	period := timetext.TimeRange{From: today, To: today.AddDate(0, 0, 2)}
+	require.ErrorIs(t, downloads.Write(t.Context(), io.Discard, report.Pair{}, period, reportpage.ChatSelection{}), errStreamUnavailable)
 }
 
 func TestChatDownloadsNeedLoopbackOrAuthentication(t *testing.T) {

@@ -25,7 +25,7 @@ func addReportFlags(c cli.FlagSet) *reportFlags {
 	f := &reportFlags{}
 	c.Flag("web.report", "Serve the KPI report at /report, and search for the causes of incidents. Both read the stream again. "+
 		"Use --no-web.report to disable them.").Default("true").BoolVar(&f.enabled)
-	c.Flag("web.enable-chat-downloads", "Let readers of /report download the chats of each feedback type, with their chat IDs. "+
+	c.Flag("web.enable-chat-downloads", "Let readers of /report download the chats behind its figures, with their chat IDs. "+
 		"Requires authentication in --web.config.file, unless the exporter listens only on loopback and has no reverse proxy.").
 		BoolVar(&f.chatDownloads)
 	f.prometheus = reportcmd.AddPrometheusFlags(c, "URL of the Prometheus server from which /report reads the KPIs, such as "+
@@ -70,7 +70,11 @@ func (d *daemon) reportConfig(eng *engine.Engine, store engine.Store) (reportpag
 		c.Make = func(ctx context.Context, o report.Options, _ func(done, all uint64)) (*report.Report, error) {
 			o.Traces = eng.TraceReports()
 			o.OperatorTimeout = session.OperatorTimeout
-			return report.Make(ctx, source, o)
+			r, err := report.Make(ctx, source, o)
+			if err == nil {
+				r.IsFromPrometheus = true
+			}
+			return r, err
 		}
 		return c, nil
 	}

@@ -33,15 +33,18 @@ type Change struct {
 	Verdict string // "better" or "worse" if the change is statistically significant, and "" otherwise
 }
 
-// ChatsExport tells readers how to get the chats of a feedback type, because the page must not show chat IDs.
+// ChatsExport tells readers how to get the chats of a section, because the page must not show chat IDs.
 type ChatsExport struct {
 	Types   string // the values of --feedback
 	Command string // may be empty
 
+	Table     string // the title of the table whose rows lead to chats
 	Since     string // how far back downloads reach; if it is empty, readers need the command
 	HasLinks  bool   // the stream has events of the period
 	IsPartial bool   // the period starts before the stream
 	IsServed  bool   // the page is not a file
+
+	HasOtherSource bool // the table comes from Prometheus
 }
 
 // Heatmap is the input of the template "heatmap".

@@ -2,6 +2,7 @@ package reportpage
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -14,31 +15,43 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
-// formatChats selects a CSV file with the chats of one feedback type instead of a report.
+// formatChats selects a CSV file with chats instead of a report.
 const formatChats = "chats"
+
+// ChatSelection selects the chats and the format of a download.
+type ChatSelection struct {
+	report.ChatFilter
+	Excel bool
+}
 
 // ChatDownloads provides the chats that a report counts. Clients see an error only if it is an *Error.
 type ChatDownloads interface {
 	// Allow returns the reason why a client may not see chat IDs, or nil.
 	Allow(r *http.Request) *Error
-	// Since returns the time of the oldest stored event. It fails if the events cannot be replayed.
+	// Since returns the time of the oldest stored event. It fails if the stream cannot be read.
 	Since(ctx context.Context) (time.Time, error)
-	// Write writes the chats of a feedback type that closed in a time range.
-	Write(ctx context.Context, w io.Writer, of report.Pair, closed timetext.TimeRange, feedback string) error
+	// Write writes the selected chats that closed in a time range.
+	Write(ctx context.Context, w io.Writer, of report.Pair, closed timetext.TimeRange, s ChatSelection) error
 }
 
 // refuseChats returns the reason why a request for chats is refused, or nil.
-func (r *Reporter) refuseChats(request *http.Request, feedback string) *Error {
-	switch {
-	case r.cfg.Downloads == nil:
+func (r *Reporter) refuseChats(request *http.Request, filter report.ChatFilter) *Error {
+	if r.cfg.Downloads == nil {
 		return &Error{http.StatusForbidden, "Chat downloads are disabled",
 			"Start the exporter with --web.enable-chat-downloads, or run bot-exporter chats."}
-	case !slices.Contains(report.FeedbackTypes, feedback):
-		return &Error{http.StatusBadRequest, "Invalid request",
-			fmt.Sprintf(`invalid "feedback": expected one of %s, but got %q`, strings.Join(report.FeedbackTypes, ", "), feedback)}
-	default:
-		return r.cfg.Downloads.Allow(request)
 	}
+	badFeedback := checkChoice("feedback", filter.Feedback, report.FeedbackTypes)
+	badOutcome := checkChoice("outcome", filter.Outcome, report.Outcomes)
+	return cmp.Or(badFeedback, badOutcome, r.cfg.Downloads.Allow(request))
+}
+
+// checkChoice checks an optional parameter.
+func checkChoice(name, value string, choices []string) *Error {
+	if value == "" || slices.Contains(choices, value) {
+		return nil
+	}
+	return &Error{http.StatusBadRequest, "Invalid request",
+		fmt.Sprintf("invalid %q: expected one of %s, but got %q", name, strings.Join(choices, ", "), value)}
 }
 
 // downloadsSince returns the zero time if the page cannot offer downloads, so that it suggests the command instead.
@@ -72,7 +85,7 @@ func (r *Reporter) exportChats(ctx context.Context, s selection) (reportResult, 
 		return reportResult{}, &report.NoDataError{Period: period.TimeRange, Available: stored}
 	}
 	var file bytes.Buffer
-	err = r.cfg.Downloads.Write(ctx, &file, report.Pair{Bot: s.bot, Channel: s.channel}, period.TimeRange, s.feedback)
-	name := fileName("bot-chats", period.Since(since), s.bot, s.channel, s.feedback)
+	err = r.cfg.Downloads.Write(ctx, &file, report.Pair{Bot: s.bot, Channel: s.channel}, period.TimeRange, s.chats)
+	name := fileName("bot-chats", period.Since(since), s.bot, s.channel, s.chats.Segment, s.chats.Topic, s.chats.Outcome, s.chats.Feedback)
 	return reportResult{files: map[string][]byte{"csv": file.Bytes()}, fileName: name}, err
 }

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"strconv"
 	"sync"
 	"testing"
 	"time"
@@ -24,9 +25,9 @@ func (d slowDownloads) Since(context.Context) (time.Time, error) {
 	return time.Date(1999, 12, 24, 0, 0, 0, 0, time.UTC), d.unavailable
 }
 
-func (slowDownloads) Write(_ context.Context, w io.Writer, _ report.Pair, _ timetext.TimeRange, feedback string) error {
+func (slowDownloads) Write(_ context.Context, w io.Writer, _ report.Pair, _ timetext.TimeRange, s ChatSelection) error {
 	<-time.After(time.Minute)
-	_, err := io.WriteString(w, feedback)
+	_, err := io.WriteString(w, s.Feedback)
 	return err
 }
 
@@ -46,6 +47,27 @@ func TestChatDownloadsWaitForTheirTurnAndAreNotCached(t *testing.T) {
 		clients.Wait()
 		assert.Equal(t, 2*time.Minute, time.Since(start))
 		assert.Empty(t, s.reporter.cache)
+	})
+}
+
+func TestChatDownloadsNeverDelayAReport(t *testing.T) {
+	inReportBubble(t, func(t *testing.T, s *reportServer) {
+		s.reporter.cfg.Downloads = slowDownloads{}
+		timeOfReport := func(query string) time.Duration {
+			start := time.Now()
+			assert.Equal(t, http.StatusOK, s.get(query).Code)
+			return time.Since(start)
+		}
+		alone := timeOfReport("from=1d")
+		var downloads []<-chan *httptest.ResponseRecorder
+		for topic := range maxReportJobs {
+			downloads = append(downloads, s.start(t.Context(), "format=chats&topic="+strconv.Itoa(topic)))
+		}
+		assert.Equal(t, http.StatusServiceUnavailable, s.get("format=chats").Code)
+		assert.Equal(t, alone, timeOfReport("from=2d"))
+		for _, response := range downloads {
+			assert.Equal(t, http.StatusOK, (<-response).Code)
+		}
 	})
 }
 

@@ -38,7 +38,8 @@ var contentTypes = map[string]string{
 // selection holds the parameters that select a report, as the client wrote them.
 type selection struct {
 	from, to, bot, channel string
-	feedback               string // empty unless the format is formatChats
+	isChats                bool // the request is for chats instead of a report
+	chats                  ChatSelection
 }
 
 // reportRequest is a request to /report.
@@ -79,8 +80,8 @@ func (h reportHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.writeMessage(w, q, &Error{http.StatusBadRequest, "Invalid request", flagsToParameters.Replace(err.Error())})
 		return
 	}
-	if q.format == formatChats {
-		if refusal := h.refuseChats(r, q.feedback); refusal != nil {
+	if q.isChats {
+		if refusal := h.refuseChats(r, q.chats.ChatFilter); refusal != nil {
 			h.writeMessage(w, q, refusal)
 			return
 		}
@@ -109,6 +110,9 @@ func (h reportHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		name := j.result.fileName + "." + q.format
 		w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
 		w.Header().Set("Content-Type", contentTypes[q.format])
+		if q.chats.Excel {
+			w.Header().Set("Content-Type", "text/csv; charset=utf-16; header=present")
+		}
 		_, _ = w.Write(j.result.files[q.format])
 	}
 }
@@ -175,13 +179,16 @@ func parseReportRequest(r *http.Request) (reportRequest, error) {
 	var q reportRequest
 	q.selection = selection{from: strings.TrimSpace(get("from")), to: strings.TrimSpace(get("to")), bot: get("bot"), channel: get("channel")}
 	q.format = cmp.Or(strings.ToLower(get("format")), "html")
-	if q.format == formatChats {
-		q.feedback = get("feedback")
+	q.chats.Excel = q.format == report.FormatChatsExcel
+	q.isChats = q.format == formatChats || q.chats.Excel
+	if q.isChats {
+		q.chats.ChatFilter = report.ChatFilter{Feedback: get("feedback"), Outcome: get("outcome"), Topic: get("topic"), Segment: get("segment")}
 	} else if contentTypes[q.format] == "" {
-		err = fmt.Errorf(`invalid "format": expected html, csv, json or chats, but got %q`, q.format)
+		err = fmt.Errorf(`invalid "format": expected html, csv, json, chats or chats-excel, but got %q`, q.format)
 		q.format = "html"
 	}
-	if slices.ContainsFunc(values["segment"], func(v string) bool { return v != "" }) {
+	hasSegment := slices.ContainsFunc(values["segment"], func(v string) bool { return v != "" })
+	if hasSegment && q.chats.Segment == "" {
 		err = errSegmentParameter
 	}
 	q.browser = q.format == "html" && strings.Contains(r.Header.Get("Accept"), "text/html")

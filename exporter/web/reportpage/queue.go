@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	maxReportJobs    = 8 // reports that are running or waiting
+	maxReportJobs    = 8 // in each lane, running or waiting
 	maxCachedReports = 32
 	maxCachedBytes   = 16 << 20
 	reportTimeout    = 10 * time.Minute // for one calculation
@@ -42,25 +42,33 @@ type Config struct {
 	Downloads ChatDownloads // nil if they are disabled
 }
 
+// lane runs jobs one at a time.
+type lane struct {
+	turn   chan struct{} // holds a token while a job is running
+	queued int           // number of running and waiting jobs; guarded by Reporter.mu
+}
+
+func newLane() *lane { return &lane{turn: make(chan struct{}, 1)} }
+
 // Reporter calculates the reports for /report, one at a time. Identical requests share a calculation,
 // and recent results are cached.
 type Reporter struct {
 	cfg     Config
 	ctx     context.Context // canceled by Close
 	stop    context.CancelFunc
-	turn    chan struct{} // holds a token while a report is being calculated
 	workers sync.WaitGroup
 
-	mu     sync.Mutex
-	jobs   map[reportKey]*reportJob // the running and waiting jobs that new requests can join
-	queued int                      // number of running and waiting jobs
-	cache  []*reportJob             // finished jobs, oldest first
+	reports, downloads *lane // separate, so that a download of chats never delays a report
+
+	mu    sync.Mutex
+	jobs  map[reportKey]*reportJob // the running and waiting jobs that new requests can join
+	cache []*reportJob             // finished jobs, oldest first
 }
 
 // NewReporter returns a Reporter. The caller must close it.
 func NewReporter(c Config) *Reporter {
 	ctx, stop := context.WithCancel(context.Background())
-	return &Reporter{cfg: c, ctx: ctx, stop: stop, turn: make(chan struct{}, 1), jobs: map[reportKey]*reportJob{}}
+	return &Reporter{cfg: c, ctx: ctx, stop: stop, reports: newLane(), downloads: newLane(), jobs: map[reportKey]*reportJob{}}
 }
 
 // Close cancels all calculations and waits until they have ended. Later requests are refused.
@@ -149,14 +157,18 @@ func (r *Reporter) join(key reportKey, e Engine) *reportJob {
 		j = r.cache[i]
 	}
 	if j == nil {
-		if r.queued >= maxReportJobs || r.ctx.Err() != nil {
+		l := r.reports
+		if key.isChats {
+			l = r.downloads
+		}
+		if l.queued >= maxReportJobs || r.ctx.Err() != nil {
 			return nil
 		}
 		ctx, cancel := context.WithCancel(r.ctx)
 		j = &reportJob{key: key, cancel: cancel, done: make(chan struct{})}
 		r.jobs[key] = j
-		r.queued++
-		r.workers.Go(func() { r.run(ctx, j, e) })
+		l.queued++
+		r.workers.Go(func() { r.run(ctx, l, j, e) })
 	}
 	j.clients++
 	return j
@@ -177,27 +189,27 @@ func (r *Reporter) leave(j *reportJob) {
 }
 
 // run waits for its turn, calculates the report and caches it.
-func (r *Reporter) run(ctx context.Context, j *reportJob, e Engine) {
+func (r *Reporter) run(ctx context.Context, l *lane, j *reportJob, e Engine) {
 	defer close(j.done)
 	var took time.Duration
 	select {
 	case <-ctx.Done():
 		j.result.err = errShuttingDown
-	case r.turn <- struct{}{}:
+	case l.turn <- struct{}{}:
 		j.started.Store(true)
 		start := time.Now()
 		j.result = r.calculate(ctx, j, e)
 		took = time.Since(start)
-		<-r.turn
+		<-l.turn
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.queued--
+	l.queued--
 	if r.jobs[j.key] != j {
 		return // The job was abandoned, or the cache was reset.
 	}
 	delete(r.jobs, j.key)
-	if j.key.feedback != "" {
+	if j.key.isChats {
 		return // Chat IDs must not stay in memory.
 	}
 	j.expires = time.Now().Add(j.result.cacheTime(took))

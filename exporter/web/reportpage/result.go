@@ -56,7 +56,7 @@ func (r *Reporter) calculate(ctx context.Context, j *reportJob, e Engine) (resul
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
 	var err error
-	if j.key.feedback != "" {
+	if j.key.isChats {
 		result, err = r.exportChats(ctx, j.key.selection)
 	} else {
 		result, err = r.makeAndRender(ctx, j, e)
@@ -133,6 +133,7 @@ func (r *Reporter) explain(ctx context.Context, err error) *Error {
 			"The calculation was stopped after %.0f minutes. Choose a shorter period, or run bot-exporter report --storage.path=DIR.",
 			reportTimeout.Minutes())}
 	case errors.As(err, &message):
+		r.cfg.Log.Info("failed to calculate report", "err", err)
 		return message
 	case errors.As(err, &noData):
 		return &Error{http.StatusNotFound, "No data",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"hash/maphash"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -56,6 +57,11 @@ type Reader struct {
 	closed []closedRecord     // oldest first
 	ids    map[DimensionValue]uint32
 	names  map[string]string
+
+	// These functions are optional.
+	onEvent func(*Record, *session.Fact) // called when an event has been added to a record
+	onEnd   func(*Record)
+	keeps   func(*Record) bool // reports whether a chat that has just ended is worth its memory
 
 	placeholders map[[2]uint64]bool // the keys of user IDs such as "anonymous", which later events inherit without their text
 
@@ -150,10 +156,20 @@ func (r *Reader) endChats(f *session.Fact, explicit bool) {
 		c.Start = end.Start
 		c.Ended = true
 		c.endedAt = f.Clock
-		c.copyTotals() // frees their spare capacity
-		r.enqueue(c, f.Clock)
+		if r.onEnd != nil {
+			r.onEnd(c)
+		}
+		if r.keeps == nil || r.keeps(c) {
+			c.copyTotals() // frees their spare capacity
+			r.enqueue(c, f.Clock)
+		} else if c.End.Started {
+			r.latest[c.key] = discarded
+		}
 	}
 }
+
+// discarded takes the place of the records that a Reader does not keep, so that their late events reach no other chat.
+var discarded = &Record{Ended: true, End: session.Chat{Session: math.MaxUint32, Started: true}}
 
 func (r *Reader) addEvent(f *session.Fact) {
 	c := r.recordFor(f)
@@ -162,6 +178,9 @@ func (r *Reader) addEvent(f *session.Fact) {
 		c = earlier
 		isActivity = false
 	}
+	if c == discarded {
+		return
+	}
 	r.notePause(c, f.Clock, isActivity)
 	c.events++
 	if isActivity {
@@ -169,6 +188,9 @@ func (r *Reader) addEvent(f *session.Fact) {
 	}
 	r.addAttributes(c, f)
 	r.addTallies(c, f)
+	if r.onEvent != nil {
+		r.onEvent(c, f)
+	}
 	if f.Chat == "" { // no later event can refer to the record
 		r.emit(c)
 	}

@@ -48,6 +48,7 @@ type Record struct {
 	earlier          *Record // the state at the start of the latest pause; see Options.Quiet
 	lastStarted      *Record // the previous chat with this ID, until this chat starts
 	isEmitted        bool
+	isCut            bool   // see cutChats
 	changed, endedAt int64  // stream times of the latest event, even if it came late, and of the chat's end
 	key              uint64 // hash of the bot, the channel and the chat ID
 	events           uint32
@@ -68,13 +69,14 @@ func (c *Record) precedes(f *session.Fact) bool {
 // starting it, so a survey and the ratings still refer to the chat before.
 func (c *Record) ratedInstead(kind event.Kind) *Record {
 	earlier := c.lastStarted
-	if earlier == nil || earlier.isEmitted || !earlier.End.Started {
+	if earlier == nil || earlier.isEmitted || !earlier.End.Started || !isRating(kind) {
 		return nil
 	}
-	if kind == event.CSATOffered || kind == event.CSATSubmitted || kind == event.FeedbackGiven {
-		return earlier
-	}
-	return nil
+	return earlier
+}
+
+func isRating(kind event.Kind) bool {
+	return kind == event.CSATOffered || kind == event.CSATSubmitted || kind == event.FeedbackGiven
 }
 
 func (c *Record) copyTotals() {

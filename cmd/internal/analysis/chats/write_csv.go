@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 
+	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -17,6 +18,7 @@ type Table struct {
 	Span     timetext.TimeRange // only chats that started within this range are written
 	Closed   timetext.TimeRange // if set, only chats that a report on this period counts as closed are written
 	Feedback []string           // if not empty, only chats with one of these values in the column "feedback" are written
+	Of       report.ChatFilter  // applies only together with Closed
 	Zone     *time.Location     // time zone of the start times
 	// Excel selects tab-separated UTF-16 instead of RFC 4180 CSV in UTF-8. Excel reads that format the
 	// same way everywhere, whereas its CSV delimiter and decimal separator depend on the reader's locale.
@@ -31,8 +33,8 @@ func (t Table) selects(c *Record) bool {
 		return false
 	}
 	closed := time.Unix(0, c.endedAt)
-	isCounted := closed.After(t.Closed.From) && !closed.After(t.Closed.To)
-	if !t.Closed.To.IsZero() && !isCounted {
+	isCounted := c.End.Started && closed.After(t.Closed.From) && !closed.After(t.Closed.To)
+	if !t.Closed.To.IsZero() && (!isCounted || !t.Of.Matches(&c.End)) {
 		return false
 	}
 	if len(t.Feedback) == 0 {

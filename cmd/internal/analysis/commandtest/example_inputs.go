@@ -110,7 +110,7 @@ var ExampleFiles = sync.OnceValue(func() map[string]string {
 })
 
 // ServeEvents starts a NATS server whose stream has stored each event at the event's own time.
-func ServeEvents(t *testing.T, events string) *embedded.Server {
+func ServeEvents(t testing.TB, events string) *embedded.Server {
 	t.Helper()
 	var messages []embedded.Message
 	require.NoError(t, eventfile.Read(strings.NewReader(events), func(m eventfile.Message) error {

@@ -1,0 +1,193 @@
+package chats
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+)
+
+func dayOfStory(n int) timetext.TimeRange {
+	return timetext.TimeRange{From: scenario.Start.AddDate(0, 0, n), To: scenario.Start.AddDate(0, 0, n+1)}
+}
+
+// storyOfDays parses a scenario whose lines start with a day, or with a range of days such as 3-20. The stream has 40 days, and an
+// hourly tick if hasTicks is set. An event of the bot "?" is mapped, and names only its chat.
+func storyOfDays(t *testing.T, story string, hasTicks bool) []event.Event {
+	var list []event.Event
+	for line := range strings.Lines(strings.TrimSpace(story)) {
+		days, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
+		var first, last int
+		_, _ = fmt.Sscanf(days, "%d-%d", &first, &last)
+		for day := first; day <= max(first, last); day++ {
+			e := scenario.Read(t, rest)[0].Event
+			e.ID = fmt.Sprint(day, rest)
+			e.Time += int64(day) * int64(24*time.Hour)
+			e.Mapped = strings.Contains(story, " ? ")
+			if e.Bot == "?" {
+				e.Bot, e.Channel, e.User = "", "", ""
+			}
+			list = append(list, e)
+		}
+	}
+	for hour := range time.Duration(40 * 24) {
+		if hasTicks || hour == 0 {
+			list = append(list, event.Event{HasTime: true, Time: scenario.Start.Add(hour * time.Hour).UnixNano()})
+		}
+	}
+	slices.SortStableFunc(list, func(a, b event.Event) int { return cmp.Compare(a.Time, b.Time) })
+	return list
+}
+
+func finishedCSV(t *testing.T, rows *Rows, table Table) (string, int) {
+	rows.Counter(CostPerChat.PerChat.Numerator, "EUR") // Otherwise, the columns depend on the events that were read.
+	rows.Finish()
+	var out strings.Builder
+	written, err := rows.Write(&out, table)
+	require.NoError(t, err)
+	return out.String(), written.Rows
+}
+
+type partialRead struct {
+	rows, kept int
+	span       timetext.TimeRange // of the last attempt
+}
+
+// compareWithWholeStream checks that ReadClosed returns the rows that all events give.
+func compareWithWholeStream(t *testing.T, events []event.Event, table Table) (result partialRead) {
+	t.Helper()
+	table.Zone = time.UTC
+	whole, set := NewRows(collectors.Defaults())
+	for _, e := range events {
+		set.Apply(e.Time, &e, nil)
+	}
+	want, _ := finishedCSV(t, whole, table)
+
+	stream := Stream{Since: time.Unix(0, events[0].Time)}
+	stream.Read = func(ctx context.Context, set *collectors.Set, span timetext.TimeRange) error {
+		result.span = span
+		count.AdvanceClock(set, span.From)
+		for _, e := range events {
+			if e.Time >= span.From.UnixNano() && e.Time < span.To.UnixNano() && ctx.Err() == nil {
+				set.Apply(e.Time, &e, nil)
+			}
+		}
+		return ctx.Err()
+	}
+	rows, err := ReadClosed(t.Context(), collectors.Defaults(), stream, report.Pair{}, table)
+	require.NoError(t, err)
+	result.kept = len(rows.closed)
+	got, n := finishedCSV(t, rows, table)
+	result.rows = n
+	require.Equal(t, want, got)
+	return result
+}
+
+func TestReadClosedReadsOnlyAsFarBackAsItsChatsBegan(t *testing.T) {
+	const short = `
+		30 09:00:00 shop web short message.user "user":"ada"
+		30 09:00:05 shop web short message.bot`
+	for name, c := range map[string]struct {
+		story      string
+		rows, days int // days is the furthest that the read may go back
+	}{
+		"short chats": {`1-39 07:00:00 shop web daily message.user "user":"bob"`, 2, 2},
+		"a messenger chat of one day": {`
+			29 08:00:00 shop sms m message.user "user":"bob"
+			29 20:00:00 shop sms m message.user "user":"bob"`, 2, 4},
+		"a messenger chat of three weeks": {`
+			8 07:00:00 shop sms m handover.requested "user":"bob","via":"ticket"
+			8-29 08:00:00 shop sms m message.user "user":"bob"
+			8-29 20:00:00 shop sms m message.user "user":"bob"`, 2, 36},
+		"a long chat that closes later": {`
+			1-35 08:00:00 shop sms m message.user "user":"bob"
+			1-35 20:00:00 shop sms m message.user "user":"bob"`, 1, 2},
+		"a user who ends a chat every day": {`
+			1-35 08:00:00 shop sms m message.user "user":"bob"
+			1-35 08:01:00 shop sms m chat.ended
+			1-35 08:02:00 shop sms m csat.submitted "user":"bob","score":4`, 2, 2},
+		"notifications without a reply": {`
+			1-35 08:00:00 shop sms m message.bot "proactive":true
+			1-35 20:00:00 shop sms m message.bot "proactive":true`, 1, 2},
+		"a takeover keeps a chat open for days": {`
+			27 00:30:00 shop web t handover.requested "user":"bob","via":"takeover"
+			27-29 02:00:00 shop web t message.operator
+			27-29 05:00:00 shop web t message.operator
+			27-29 08:00:00 shop web t message.operator
+			27-29 11:00:00 shop web t message.operator
+			27-29 14:00:00 shop web t message.operator
+			27-29 17:00:00 shop web t message.operator
+			27-29 20:00:00 shop web t message.operator
+			27-29 23:00:00 shop web t message.operator`, 2, 12},
+		"a late rating and a repeat contact": {`
+			32 09:00:00 shop web again message.user "user":"ada"
+			36 09:00:00 shop web short csat.submitted "user":"ada","score":2`, 1, 2},
+		"the rating of an earlier chat with the same ID": {`
+			25 09:00:00 shop web short message.user "user":"ada"
+			30 08:00:00 shop web short csat.submitted "user":"ada","score":2`, 1, 12},
+		"only the first of many events names the bot": {`
+			15 09:00:00 shop sms m chat.started "user":"bob"
+			15-29 10:00:00 ? sms m message.user "user":"-"
+			15-29 20:00:00 ? sms m message.user "user":"-"`, 2, 36},
+		"events that can never inherit": {`30 10:00:00 ? web lost message.user "user":"-"`, 1, 12},
+	} {
+		t.Run(name, func(t *testing.T) {
+			day := dayOfStory(30)
+			read := compareWithWholeStream(t, storyOfDays(t, c.story+short, true), Table{Closed: day})
+			assert.Equal(t, c.rows, read.rows)
+			assert.LessOrEqual(t, day.From.Sub(read.span.From).Hours(), float64(24*c.days))
+			assert.Equal(t, day.To.AddDate(0, 0, 7), read.span.To)
+		})
+	}
+}
+
+func TestReadClosedFindsTheChatsThatALongSilenceHasKeptOpen(t *testing.T) {
+	events := storyOfDays(t, `
+		26 17:00:00 shop web friday message.user "user":"ada"
+		30 09:00:00 shop web tuesday message.user "user":"bob"`, false)
+	assert.Equal(t, 1, compareWithWholeStream(t, events, Table{Closed: dayOfStory(30)}).rows)
+}
+
+func TestReadClosedKeepsOnlyTheSelectedChats(t *testing.T) {
+	events := storyOfDays(t, `
+		1-39 07:00:00 shop web a message.user "user":"ada","topic":"returns"
+		1-39 08:00:00 shop web b message.user "user":"bob","topic":"billing"
+		1-39 09:00:00 shop web b csat.submitted "user":"bob","score":1`, true)
+	read := compareWithWholeStream(t, events, Table{Closed: dayOfStory(30), Of: report.ChatFilter{Topic: "billing"}})
+	assert.Equal(t, 1, read.rows)
+	assert.Equal(t, 1, read.kept)
+}
+
+func TestReadClosedGivesTheRowsOfTheWholeStreamForRandomTraffic(t *testing.T) {
+	var rows, partial int
+	for seed := range uint64(3) {
+		events := randomTraffic(seed)
+		for i := range events {
+			if e := &events[i]; e.Message != "" { // See the exceptions in the comment of ReadClosed.
+				e.Message += time.Unix(0, e.Time).UTC().Format(time.DateOnly)
+			}
+		}
+		for n := 5; n < 25; n += 2 {
+			read := compareWithWholeStream(t, events, Table{Closed: dayOfStory(n)})
+			rows += read.rows
+			if read.span.From.After(trafficStart) {
+				partial++
+			}
+		}
+	}
+	assert.Greater(t, rows, 100)
+	assert.Greater(t, partial, 10)
+}
