@@ -19,8 +19,7 @@ func (r *Report) chartValues(row *Row) (values []float64, lowest, highest float6
 	lowest = math.Inf(1)
 	highest = math.Inf(-1)
 	known := 0
-	for i := range row.ChartValues {
-		v := row.sample.drawn(row.ChartValues, i)
+	for i, v := range row.ChartValues {
 		span := r.ChartSpans[i]
 		overlaps := func(s timetext.TimeRange) bool { return s.From.Before(span.To) && !s.To.Before(span.From) }
 		isFalseZero := v == 0 && r.result.Coverage != nil && !slices.ContainsFunc(r.result.Coverage, overlaps)
@@ -165,14 +164,14 @@ func (r *Report) stepLayouts() dateLayouts {
 
 func (r *Report) stepName(i int) string { return r.ChartSpans[i].From.Format(r.stepLayouts().tooltip) }
 
-// stepText returns the tooltip for the step with index i, which is drawn with the value v.
+// stepText returns the tooltip for the step with index i, which has the value v.
 func (r *Report) stepText(row *Row, i int, v float64) string {
 	u := row.Unit
 	switch {
 	case !isKnown(v):
 		return r.stepName(i) + ": no data"
 	case row.sample.isSmall(i):
-		return r.stepName(i) + ": " + FormatValue(u, row.ChartValues[i]) + " (few cases, drawn as " + FormatValue(u, v) + ")"
+		return r.stepName(i) + ": " + FormatValue(u, v) + " (few cases)"
 	case r.isIncomplete(i):
 		return r.stepName(i) + ": " + FormatValue(u, v) + " (incomplete)"
 	default:

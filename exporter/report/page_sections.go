@@ -165,8 +165,7 @@ func (b *pageBuilder) notes() []string {
 	}
 	if len(b.ChartSpans) > 1 {
 		list = append(list, fmt.Sprintf("Each bar or point in a chart represents one %s. Bars start at 0, whereas the axis of a line "+
-			"can start at any value. A pale bar or a hollow point is incomplete, or has few cases. A point with "+
-			"few cases is averaged with its neighbors, so that a single chat draws no spike.", b.chartStep))
+			"can start at any value. A pale bar or a hollow point is incomplete, or has few cases.", b.chartStep))
 	}
 	return list
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
-// This file keeps single chats from dominating the chart of a rate or an average.
+// This file finds the steps of a chart in which a single chat can dominate a rate or an average.
 
-// minChartChats is the number of chats whose cases a step needs to be drawn with its own value.
+// minChartChats is the number of chats whose cases a step needs to be drawn as a solid point.
 const minChartChats = collectors.MinRankedSample
 
 // chartSample holds the denominators of a row's chart values.
@@ -48,30 +48,13 @@ func (b *builder) chartSample(c cell, group string) (s chartSample) {
 	return s
 }
 
-// isSmall reports whether the step with index i has too few cases to be drawn with its own value.
+// isSmall reports whether the step with index i has too few cases to be drawn as a solid point.
 func (s chartSample) isSmall(i int) bool {
 	return i < len(s.cases) && s.cases[i] > 0 && s.cases[i] < s.enough
 }
 
 // steady returns the number of cases among which one chat makes a difference of only about a tenth.
 func (s chartSample) steady() float64 { return 2 * s.enough }
-
-// drawn returns the value to draw for the step with index i. A small step gets the average of itself and as many steps on
-// both sides as it takes to be steady. Leaving the step out instead would empty the chart of a small bot.
-func (s chartSample) drawn(values []float64, i int) float64 {
-	if !s.isSmall(i) || !isKnown(values[i]) {
-		return values[i]
-	}
-	total := observation{sum: values[i] * s.cases[i], cases: s.cases[i]}
-	for distance := 1; distance < len(values) && total.cases < s.steady(); distance++ {
-		for _, step := range []int{i - distance, i + distance} {
-			if step >= 0 && step < len(values) && isKnown(values[step]*s.cases[step]) {
-				total = total.plus(observation{sum: values[step] * s.cases[step], cases: s.cases[step]})
-			}
-		}
-	}
-	return toBillionths(total.value()) // Rounding errors must not make a constant value look like a trend.
-}
 
 // axisOfRate widens the range of a rate's axis, so that one chat in an average step moves the line by at most a tenth of it.
 // Otherwise, a single error on a calm day would reach the top.

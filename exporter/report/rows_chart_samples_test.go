@@ -35,19 +35,19 @@ func toolErrorRows(t *testing.T, callsPerChat int, hours ...hourOfChats) (*Repor
 	return r, []Row{findRow(t, r.Rows, "Tool error rate"), own.row}
 }
 
-func TestStepWithFewChatsIsDrawnWithItsNeighbors(t *testing.T) {
+func TestEachStepIsDrawnAtItsOwnValueAndMarkedIfItHasFewChats(t *testing.T) {
 	for name, c := range map[string]struct {
 		callsPerChat int
 		hours        []hourOfChats
 		want         []float64
+		small        []bool
 	}{
-		"a single chat draws no spike":     {1, []hourOfChats{{10, 1}, {1, 1}, {9, 0}}, []float64{0.1, 0.1, 0}},
-		"nor does a chat with many calls":  {6, []hourOfChats{{10, 1}, {1, 1}, {9, 0}}, []float64{0.1, 0.1, 0}},
-		"an outage keeps its height":       {1, []hourOfChats{{10, 1}, {5, 5}, {10, 0}}, []float64{0.1, 1, 0}},
-		"so does an outage of many calls":  {30, []hourOfChats{{10, 1}, {2, 2}, {10, 0}}, []float64{0.1, 1, 0}},
-		"a small bot's outage is visible":  {1, []hourOfChats{{9, 0}, {3, 0}, {4, 4}, {3, 0}, {9, 0}}, []float64{0, 0.25, 0.4, 0.25, 0}},
-		"a first trial has a chart":        {1, []hourOfChats{{1, 1}, {3, 0}}, []float64{0.25, 0.25}},
-		"an hour without chats stays open": {1, []hourOfChats{{1, 1}, {}, {4, 0}}, []float64{0.2, nan, 0.2}},
+		"a single chat":           {1, []hourOfChats{{10, 1}, {1, 1}, {9, 0}}, []float64{0.1, 1, 0}, []bool{false, true, false}},
+		"a chat with many calls":  {6, []hourOfChats{{10, 1}, {1, 1}, {9, 0}}, []float64{0.1, 1, 0}, []bool{false, true, false}},
+		"an outage":               {1, []hourOfChats{{10, 1}, {5, 5}, {10, 0}}, []float64{0.1, 1, 0}, []bool{false, false, false}},
+		"an outage of many calls": {30, []hourOfChats{{10, 1}, {2, 2}, {10, 0}}, []float64{0.1, 1, 0}, []bool{false, false, false}},
+		"the hour before":         {1, []hourOfChats{{3, 0}, {4, 4}, {3, 0}}, []float64{0, 1, 0}, []bool{true, true, true}},
+		"an hour without chats":   {1, []hourOfChats{{1, 1}, {}, {4, 0}}, []float64{1, nan, 0}, []bool{true, false, true}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r, rows := toolErrorRows(t, c.callsPerChat, c.hours...)
@@ -55,15 +55,20 @@ func TestStepWithFewChatsIsDrawnWithItsNeighbors(t *testing.T) {
 				drawn, _, _ := r.chartValues(&rows[i])
 				require.NotNil(t, drawn)
 				assert.InDeltaSlice(t, c.want, drawn[:len(c.want)], 1e-6)
+				for step, want := range c.small {
+					assert.Equal(t, want, rows[i].sample.isSmall(step), "step %d", step)
+				}
 			}
 		})
 	}
 }
 
-func TestAveragedStepIsMarkedAndKeepsItsOwnValue(t *testing.T) {
+func TestChartAnnouncesTheOwnValuesOfStepsWithFewChats(t *testing.T) {
 	r, rows := toolErrorRows(t, 1, hourOfChats{10, 1}, hourOfChats{1, 1}, hourOfChats{9, 0}, hourOfChats{9, 0}, hourOfChats{9, 0})
 	c := r.chart(&rows[0])
-	assert.Equal(t, "Mon 2 Mar 2026, 01:00: 100.0% (few cases, drawn as 10.0%)", c.Steps[1].Tooltip)
+	assert.Equal(t, "Tool error rate by hour. The lowest value is 0.0% (Mon 2 Mar 2026, 02:00), "+
+		"and the highest is 100.0% (Mon 2 Mar 2026, 01:00).", c.Description)
+	assert.Equal(t, "Mon 2 Mar 2026, 01:00: 100.0% (few cases)", c.Steps[1].Tooltip)
 	assert.True(t, c.Steps[1].Incomplete)
 	assert.False(t, c.Steps[2].Incomplete)
 }
