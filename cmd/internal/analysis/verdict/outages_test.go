@@ -99,7 +99,7 @@ func TestOutageHidesNoOtherHarm(t *testing.T) {
 		},
 		"an evaluator's score": {
 			"1 200 ask reply score:0.1\n2 200 ask reply score:0.9\n0 200 ask reply score:0.6",
-			"Score by evaluator: tone changed greatly. Check whether the release was meant to change it.",
+			`The result of the evaluator "tone" changed greatly. Check whether the release was meant to change it.`,
 		},
 	} {
 		r := judgeTraffic(t, c.traffic)

@@ -92,12 +92,12 @@ func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
 		}, exitWorse, "Chats with csat.offered events .* worse", "had no csat.offered event"},
 		"a score rises": {func(c *commandtest.ScriptedChat) {
 			c.More = [][2]string{{"evaluation.given", `,"evaluator":"toxicity","score":` + choose(billing(c), "0.9", "0.1")}}
-		}, exitUndecided, "Score by evaluator: toxicity changed greatly", topic},
+		}, exitUndecided, `evaluator "toxicity" changed greatly`, topic},
 		"orders fall": {func(c *commandtest.ScriptedChat) {
 			if broken := billing(c); !broken && (strings.Contains(c.Fields, "billing") || c.Chance(0.15)) {
 				c.More = [][2]string{{"custom", `,"event":"order"`}}
 			}
-		}, exitUndecided, "custom event: order changed greatly", topic},
+		}, exitUndecided, `custom event "order" changed greatly`, topic},
 		"one customer breaks": {func(c *commandtest.ScriptedChat) {
 			c.NeedsAllDays = true
 			customer := c.Number % 30
@@ -129,13 +129,13 @@ func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
 		}, exitWorse, "Containment rate .* worse", "No topic, tool or model stands out"},
 		"an evaluator has a new label": {func(c *commandtest.ScriptedChat) {
 			c.More = [][2]string{{"evaluation.given", `,"evaluator":"judge","score":0.5,"label":` + choose(billing(c), `"made up"`, `"ok"`)}}
-		}, exitUndecided, "judge, made up changed greatly", topic},
+		}, exitUndecided, `evaluator "judge" changed greatly`, topic},
 		"the name of an evaluator has a comma": {func(c *commandtest.ScriptedChat) {
 			c.More = [][2]string{
 				{"evaluation.given", `,"evaluator":"tone","label":"ok"`},
 				{"evaluation.given", `,"evaluator":"facts, strict","label":` + choose(billing(c), `"bad, made up"`, `"ok"`)},
 			}
-		}, exitUndecided, "facts, strict, bad, made up changed greatly", topic},
+		}, exitUndecided, `evaluator "facts, strict" changed greatly`, topic},
 		"a new evaluator is added": {func(c *commandtest.ScriptedChat) {
 			c.More = [][2]string{{"evaluation.given", `,"evaluator":"judge","label":"ok"`}}
 			if c.Released {

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"fmt"
 	"math"
 	"slices"
 
@@ -26,6 +27,7 @@ func (c *comparer) compareUnknownDirections(budget float64) {
 			list = append(list, m)
 		}
 	}
+	doubted := map[string]bool{}
 	for _, m := range list {
 		// Each direction is tested as if it were the bad direction, and gets half of the number's budget.
 		alpha := budget * unknownDirectionAlpha / float64(2*len(list))
@@ -38,12 +40,22 @@ func (c *comparer) compareUnknownDirections(budget float64) {
 			}
 			t.Assessment = Changed
 			c.KPIs = append(c.KPIs, t.Change)
-			if isGreat(&k, t.Old, t.New) {
-				c.doubt(m.Name, "%s changed greatly. Check whether the release was meant to change it.", m.Name)
+			if subject := c.subjectOf(m); isGreat(&k, t.Old, t.New) && !doubted[subject] {
+				doubted[subject] = true
+				c.doubt(m.Name, "%s changed greatly. Check whether the release was meant to change it.", subject)
 			}
 			break
 		}
 	}
+}
+
+// subjectOf names the custom event or the evaluator of a measure. An evaluator's labels and its score change together.
+func (c *comparer) subjectOf(m *chats.Measure) string {
+	if m.PerChat == chats.ChatsWithCustom.PerChat {
+		return fmt.Sprintf("The share of chats with the custom event %q", m.Item)
+	}
+	_, denominator := c.Counters(*m)
+	return fmt.Sprintf("The result of the evaluator %q", c.ItemOf(denominator.ID))
 }
 
 func isGreat(k *kpi, old, now float64) bool {
