@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -21,6 +22,7 @@ import (
 // messages.
 type usage struct {
 	app    *kingpin.Application
+	args   []string
 	parsed *kingpin.ParseContext
 	flags  []*kingpin.FlagModel // flags of the selected command
 	set    map[string]flagValue // flags that were set, by name
@@ -30,7 +32,7 @@ type usage struct {
 type flagValue struct{ value, variable string }
 
 func parseUsage(app *kingpin.Application, args []string) usage {
-	u := usage{app: app, set: map[string]flagValue{}}
+	u := usage{app: app, args: args, set: map[string]flagValue{}}
 	u.parsed, _ = app.ParseContext(args)
 	if u.parsed == nil || u.parsed.SelectedCommand == nil {
 		return u
@@ -70,7 +72,7 @@ func (u usage) explain(err error) string {
 	if remedy := u.knownRemedy(err); remedy != "" {
 		return fmt.Sprintf("%s; %s", err, remedy)
 	}
-	if suggestion := typo.Suggest(u.app, u.parsed); suggestion != "" {
+	if suggestion := cmp.Or(u.guessIntent(), typo.Suggest(u.app, u.parsed)); suggestion != "" {
 		if name, isFlag := strings.CutPrefix(suggestion, "--"); isFlag {
 			suggestion = "--" + u.currentName(name)
 		}
@@ -96,6 +98,27 @@ func (u usage) explain(err error) string {
 	return fmt.Sprintf("%s; %s", err, typo.Advice(u.app, u.parsed, ""))
 }
 
+// commandSynonyms has the commands that users of other programs try first.
+var commandSynonyms = map[string]string{"start": "serve", "run": "serve", "status": "health"}
+
+// guessIntent corrects a flag with a single dash, and a first argument that is a synonym of a command or a file to report on. It
+// returns "" for any other mistake.
+func (u usage) guessIntent() string {
+	switch {
+	case u.parsed == nil || len(u.args) == 0:
+		return ""
+	case u.parsed.Peek().Type == kingpin.TokenShort:
+		for _, arg := range u.args {
+			if match := singleDashFlag.FindStringSubmatch(arg); match != nil {
+				return typo.SuggestLongFlag(match[1], append(u.app.Model().Flags, u.flags...))
+			}
+		}
+	case inputFile.MatchString(u.args[0]):
+		return "report " + cli.ShellQuote(u.args[0])
+	}
+	return commandSynonyms[u.args[0]]
+}
+
 // knownRemedy returns the advice for a common mistake that is not a misspelling, or "" for any other error.
 func (u usage) knownRemedy(err error) string {
 	if u.parsed == nil || u.parsed.SelectedCommand == nil {
@@ -114,8 +137,10 @@ func (u usage) knownRemedy(err error) string {
 }
 
 var (
-	enumError  = regexp.MustCompile(`^enum value must be one of (.*), got .*$`)
-	flagInText = regexp.MustCompile(`--[a-z][a-z0-9.-]*[a-z0-9]`)
+	enumError      = regexp.MustCompile(`^enum value must be one of (.*), got .*$`)
+	inputFile      = regexp.MustCompile(`^[^-].*\.(csv|tsv|json|ndjson|jsonl)(\.gz|\.zst)?$`)
+	singleDashFlag = regexp.MustCompile(`^-([a-z][^=]*)`)
+	flagInText     = regexp.MustCompile(`--[a-z][a-z0-9.-]*[a-z0-9]`)
 )
 
 // envSuffix returns text such as " (from BOT_EXPORTER_NATS_TICK)" to append to an error message. It

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
@@ -226,4 +227,24 @@ func TestUnknownVariablesCauseAWarning(t *testing.T) {
 		"bot-exporter: ignoring unknown environment variable BOT_EXPORTER_USER_KEY_FILE; did you mean BOT_EXPORTER_USERS_KEY_FILE?",
 		"bot-exporter: ignoring unknown environment variable BOT_EXPORTER_NATS_SERVERS",
 	}, lines(text))
+}
+
+func TestCommonGuessesGetASuggestion(t *testing.T) {
+	for args, want := range map[string]string{
+		"start":                      "did you mean serve? See bot-exporter --help",
+		"status":                     "did you mean health? See bot-exporter --help",
+		"messages.csv":               "did you mean report messages.csv? See bot-exporter --help",
+		"events.ndjson.gz --by=bot":  "did you mean report events.ndjson.gz? See bot-exporter --help",
+		"-nats.embedded":             "did you mean --nats.embedded? See bot-exporter serve --help",
+		"serve -no-web.report":       "did you mean --no-web.report? See bot-exporter serve --help",
+		"serve -storage.path=a":      "did you mean --storage.path? See bot-exporter serve --help",
+		"report - -o report.html":    "did you mean --output? See bot-exporter report --help",
+		"report -xyzzy":              "try bot-exporter report --help",
+		"--config.file=a.json --xyz": "try bot-exporter serve --help",
+	} {
+		code, _, text := runCommand(t, "", strings.Fields(args)...)
+		require.Equal(t, 2, code, args)
+		_, advice, _ := strings.Cut(strings.TrimSpace(text), "; ")
+		assert.Equal(t, want, advice, args)
+	}
 }

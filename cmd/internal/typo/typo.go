@@ -61,6 +61,18 @@ func Suggest(app *kingpin.Application, parsed *kingpin.ParseContext) string {
 	return ""
 }
 
+// SuggestLongFlag returns the flag that the user probably meant by a name after a single dash, or "".
+func SuggestLongFlag(typed string, flags []*kingpin.FlagModel) string {
+	name := nearestFlag(typed, flags)
+	if slices.ContainsFunc(flags, func(f *kingpin.FlagModel) bool { return f.Name == strings.TrimPrefix(typed, "no-") }) {
+		name = typed
+	}
+	if name == "" {
+		return ""
+	}
+	return "--" + name
+}
+
 // nearestFlag corrects a misspelled flag name, or completes a partial name such as "config". It prefers short names.
 func nearestFlag(typed string, flags []*kingpin.FlagModel) string {
 	part := delimitWords(cmp.Or(flagSynonyms[typed], typed))
