@@ -303,7 +303,8 @@ func totalEvents(set *collectors.Set) (sum float64) {
 }
 
 func TestMismatchErrorNamesRemedy(t *testing.T) {
-	const rebase = "restore the original stream, or restart with --on-stream-mismatch=rebase (keep the totals) or reset (discard them)"
+	const rebase = "restore the original stream, or restart with --on-stream-mismatch=rebase (keep the totals) or reset (discard them); " +
+		"to count another stream separately, such as after a trial, use an empty --storage.path"
 	for field, want := range map[string]string{
 		"created":       "its creation time is new, expected old; " + rebase,
 		"last_sequence": "its last sequence number is new, expected old; " + rebase,

@@ -152,7 +152,7 @@ func (s *Source) open(ctx context.Context, at stream.Position) (info stream.Info
 		err = fmt.Errorf("%w, but the exporter has already counted it up to message %d; "+
 			"restore the stream (the embedded NATS server stores it in the nats directory under --storage.path), or restart with "+
 			"--on-stream-mismatch=rebase to keep the totals and continue with a new stream (with an external NATS server, create the "+
-			"stream first)", err, at.Seq)
+			"stream first); to count another stream separately, such as after a trial, use an empty --storage.path", err, at.Seq)
 	}
 	if err != nil {
 		return stream.Info{}, err

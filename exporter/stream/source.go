@@ -117,7 +117,8 @@ type Mismatch struct {
 
 func (m *Mismatch) Error() string {
 	subject := m.Field
-	remedy := "restore the original stream, or restart with --on-stream-mismatch=rebase (keep the totals) or reset (discard them)"
+	remedy := "restore the original stream, or restart with --on-stream-mismatch=rebase (keep the totals) or reset (discard them); " +
+		"to count another stream separately, such as after a trial, use an empty --storage.path"
 	switch m.Field {
 	case "created":
 		subject = "its creation time"

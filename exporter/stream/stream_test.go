@@ -36,7 +36,8 @@ func TestMaxMsgSizeLeavesRoomForHeaders(t *testing.T) {
 }
 
 func TestMismatchNamesTheDifferenceAndTheRemedy(t *testing.T) {
-	const restore = "restore the original stream, or restart with --on-stream-mismatch=rebase (keep the totals) or reset (discard them)"
+	const restore = "restore the original stream, or restart with --on-stream-mismatch=rebase (keep the totals) or reset (discard them); " +
+		"to count another stream separately, such as after a trial, use an empty --storage.path"
 	for field, want := range map[string]string{
 		"name":          "name is 1, expected 2; " + restore,
 		"created":       "its creation time is 1, expected 2; " + restore,
