@@ -99,6 +99,13 @@ func TestChartPlacesBarsDatesAndReleases(t *testing.T) {
 	assert.True(t, r.isIncomplete(2), "the period starts within the day")
 }
 
+func TestPointIsNeverDrawnBeforeAReleaseInItsStep(t *testing.T) {
+	r := chartedWeek(&Result{})
+	r.Releases = []Release{{"shop", inDecember(15)}, {"shop", inDecember(15.75)}}
+	c := r.chart(&Row{Unit: collectors.UnitRatio, Previous: nan, ChartValues: []float64{0, 0.3, 0.9, 0, 0, 0, 0}})
+	assert.Equal(t, []float64{c.Steps[1].Left, c.Steps[1].X}, []float64{c.Releases[0].At, c.Releases[1].At})
+}
+
 func TestSparklineIsCenteredAndDampsNoise(t *testing.T) {
 	for want, values := range map[string][]float64{"M0 18h0M66 2h0L100 10": {10, nan, 30, 20}, "M0 10.8h0L100 9.2": {99, 100}} {
 		assert.Equal(t, want, chartedWeek(&Result{}).sparkline(&Row{ChartValues: values}).Path)

@@ -100,6 +100,9 @@ func (plot *Plot) Chart() *Chart {
 		}
 	}
 	for _, release := range plot.Releases {
+		if !c.Bars { // A point includes the end of its step, so a mark to its right would put an effect before its cause.
+			release.At = min(release.At, math.Floor(release.At)+0.5)
+		}
 		c.Releases = append(c.Releases, Mark{x(release.At), release.Text})
 	}
 	return c
