@@ -18,6 +18,9 @@ func (s *Sheet) CSV(w io.Writer) error { return s.writeCSV(w, s.oneBatch) }
 // CSV writes the report like [Sheet.CSV], with further rows for the periods, the breakdowns and the warnings.
 func (r *Report) CSV(w io.Writer) error { return r.writeCSV(w, r.exportedRows) }
 
+// PageCSV writes the same rows as [Report.CSV], but the page's numbers come first.
+func (r *Report) PageCSV(w io.Writer) error { return r.writeCSV(w, r.rowsInPageOrder) }
+
 func (s *Sheet) writeCSV(w io.Writer, batches iter.Seq[[]Row]) error {
 	out := csv.NewWriter(w)
 	out.UseCRLF = true

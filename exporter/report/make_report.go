@@ -55,6 +55,8 @@ type Report struct {
 	perBot        []kpiByBot // data for the summary page; nil if the source does not provide it
 	timeline      timeline
 	findings      findings
+
+	rowsInPageOrder iter.Seq[[]Row] // like exportedRows, but the rows that the page does not show come last
 }
 
 // Make builds a report of all modules that have KPIs, in catalog order. If the data ends before the

@@ -16,11 +16,13 @@ func (r *Report) HTML(w io.Writer) error { return r.page(nil).Write(w) }
 func (r *Report) Page(c htmlpage.Controls) (htmlpage.Parts, error) {
 	c.Now = c.Now.In(r.Period.From.Location())
 	view := newForm(c, r.Period.requested)
-	view.Downloads = []htmlpage.Link{{Text: "CSV", URL: c.URL("csv")}, {Text: "JSON", URL: c.URL("json")}}
+	view.Downloads = []htmlpage.Link{{Text: "CSV", URL: c.URL("page.csv")}, {Text: "JSON", URL: c.URL("json")}}
 	if r.hasDownloads() {
 		view.Downloads = append(view.Downloads, htmlpage.Link{Text: "chats", URL: r.chatsURL(c)})
 	}
-	return r.page(view).Render()
+	parts, err := r.page(view).Render()
+	parts.PeriodEnd = r.Period.requested.To
+	return parts, err
 }
 
 // MessagePage writes a page that has the controls and a message instead of a report.

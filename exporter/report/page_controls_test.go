@@ -20,7 +20,7 @@ func TestServedPageHasTheControlsOfItsSelection(t *testing.T) {
 	golden.File(t, "testdata/controls.html", regexp.MustCompile(`(?s)<body>.*</form>`).FindString(page)+"\n")
 	const period = `from=now-1w%2Fw&amp;to=2026-12-13"[^>]*>`
 	for _, link := range []string{
-		"shop&amp;channel=sms&amp;format=csv&amp;" + period + "[^<]*CSV", "shop&amp;channel=sms&amp;format=json&amp;" + period + "[^<]*JSON",
+		"shop&amp;channel=sms&amp;format=page.csv&amp;" + period + "[^<]*CSV", "shop&amp;channel=sms&amp;format=json&amp;" + period + "[^<]*JSON",
 		"bank&amp;channel=sms&amp;" + period + "bank",
 	} {
 		assert.True(t, regexp.MustCompile(`report\?bot=`+link).MatchString(page), "the page must have the link %s", link)

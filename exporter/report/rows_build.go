@@ -15,16 +15,26 @@ import (
 // addModules adds the rows of all KPIs in b.query, which has the KPIs of the three arguments in that order.
 //
 // Readers get the KPIs of the catalog, with the users of the period in place of the users of a rolling window. CSV and
-// JSON have the rows of all three, because scripts depend on the rolling windows and on the order of the rows.
+// JSON have the rows of all three, because scripts depend on the rolling windows and on the order of the rows. In the
+// page's CSV file, each rolling window swaps places with the KPI that replaces it.
 func (b *builder) addModules(catalog, columns, periodUsers []*collectors.Module) {
 	b.groups = b.findGroups()
 	type kpiID struct{ module, name string }
 	var moduleTitles []string // for each KPI
+	var pageOrder []int       // the indexes of all KPIs
 	rowsOf := map[kpiID][]Row{}
+	indexOf := map[kpiID]int{}
 	for _, module := range slices.Concat(catalog, columns, periodUsers) {
 		for i := range module.KPIs {
-			rowsOf[kpiID{module.Title, module.KPIs[i].Name}] = b.shownRows(module.Title, len(moduleTitles))
+			id := kpiID{module.Title, module.KPIs[i].Name}
+			kpi := len(moduleTitles)
+			rowsOf[id] = b.shownRows(module.Title, kpi)
 			moduleTitles = append(moduleTitles, module.Title)
+			pageOrder = append(pageOrder, kpi)
+			if rolling, ok := indexOf[id]; ok {
+				pageOrder[rolling], pageOrder[kpi] = kpi, rolling
+			}
+			indexOf[id] = kpi
 		}
 	}
 	var shown [][]Row
@@ -39,12 +49,18 @@ func (b *builder) addModules(catalog, columns, periodUsers []*collectors.Module)
 	for _, module := range catalog {
 		b.noteEmptyModule(module)
 	}
-	b.exportedRows = func(yield func([]Row) bool) {
-		if !yield([]Row{b.chosenPeriodRow(periodUsers != nil)}) {
+	b.exportedRows = b.allRows(slices.Sorted(slices.Values(pageOrder)), moduleTitles, periodUsers != nil)
+	b.rowsInPageOrder = b.allRows(pageOrder, moduleTitles, periodUsers != nil)
+}
+
+// allRows yields the rows of a file that has the KPIs with the given indexes.
+func (b *builder) allRows(kpis []int, moduleTitles []string, hasPeriodUsers bool) iter.Seq[[]Row] {
+	return func(yield func([]Row) bool) {
+		if !yield([]Row{b.chosenPeriodRow(hasPeriodUsers)}) {
 			return
 		}
-		for kpi, title := range moduleTitles {
-			for rows := range b.rowsByItem(title, kpi) {
+		for _, kpi := range kpis {
+			for rows := range b.rowsByItem(moduleTitles[kpi], kpi) {
 				if !yield(rows) {
 					return
 				}

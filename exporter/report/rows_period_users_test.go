@@ -176,3 +176,17 @@ func TestRollingWindowOfADayIncludesItsFirstHour(t *testing.T) {
 		require.Equal(t, "1,0", valueOf(t, r, "Unique users (last 1d)"), name)
 	}
 }
+
+func TestPageCSVHasTheUsersOfThePeriodBeforeTheRollingWindows(t *testing.T) {
+	acts := []act{{at: inDecember(1), user: "a"}, {at: inDecember(10.5), user: "b"}, {at: inDecember(18.5), user: "c"}}
+	o := Options{Period: PeriodOf(inDecember(10), inDecember(19), time.UTC)}
+	r, err := Make(t.Context(), sourceOfActs(time.UTC, acts, inDecember(21)), o.Charted())
+	require.NoError(t, err)
+	forScripts := strings.Split(render(t, r.CSV), "\r\n")
+	ofPage := strings.Split(render(t, r.PageCSV), "\r\n")
+	require.Equal(t, "Users,Unique users (last 7d),count,1,", forScripts[2])
+	require.Equal(t, "Users,Unique users (in period),count,2,", ofPage[2])
+	shown := strings.Split(strings.TrimSpace(render(t, r.Sheet.CSV)), "\r\n")[1:]
+	require.Equal(t, shown, ofPage[2:2+len(shown)])
+	require.ElementsMatch(t, forScripts, ofPage)
+}

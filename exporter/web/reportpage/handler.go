@@ -33,6 +33,7 @@ const (
 // contentTypes lists the formats of a report.
 var contentTypes = map[string]string{
 	"html": "text/html; charset=utf-8", "csv": "text/csv; charset=utf-8; header=present", "json": "application/json",
+	"page.csv": "text/csv; charset=utf-8; header=present",
 }
 
 // selection holds the parameters that select a report, as the client wrote them.
@@ -184,7 +185,7 @@ func parseReportRequest(r *http.Request) (reportRequest, error) {
 	if q.isChats {
 		q.chats.ChatFilter = report.ChatFilter{Feedback: get("feedback"), Outcome: get("outcome"), Topic: get("topic"), Segment: get("segment")}
 	} else if contentTypes[q.format] == "" {
-		err = fmt.Errorf(`invalid "format": expected html, csv, json, chats or chats-excel, but got %q`, q.format)
+		err = fmt.Errorf(`invalid "format": expected html, csv, page.csv, json, chats or chats-excel, but got %q`, q.format)
 		q.format = "html"
 	}
 	hasSegment := slices.ContainsFunc(values["segment"], func(v string) bool { return v != "" })

@@ -323,7 +323,7 @@ func TestInvalidReportParametersAreExplained(t *testing.T) {
 			"to=today":                         "requires",
 			"from=2001-01":                     "from=2001-01 is in the future",
 			"from=1999-12&to=1999-10":          "to=1999-10 must not be before from=1999-12",
-			"format=pdf":                       "expected html, csv, json, chats or chats-excel",
+			"format=pdf":                       "expected html, csv, page.csv, json, chats or chats-excel",
 			"bot=%ff":                          "UTF-8 text",
 			"channel=a%00":                     "without control characters",
 			"bot=" + strings.Repeat("a", 1000): "at most 256 bytes",

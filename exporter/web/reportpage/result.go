@@ -157,7 +157,7 @@ func renderReport(r *report.Report, c htmlpage.Controls) (reportResult, error) {
 		return reportResult{}, fmt.Errorf("render html: %w", err)
 	}
 	result := reportResult{page: page, files: map[string][]byte{}, fileName: fileName("bot-report", r.Period.TimeRange, c.Bot, c.Channel)}
-	for format, write := range map[string]func(io.Writer) error{"csv": r.CSV, "json": r.JSON} {
+	for format, write := range map[string]func(io.Writer) error{"csv": r.CSV, "page.csv": r.PageCSV, "json": r.JSON} {
 		var b bytes.Buffer
 		if err := write(&b); err != nil {
 			return result, fmt.Errorf("render %s: %w", format, err)

@@ -45,7 +45,7 @@ func TestReportGetsTheSettingsAndTheSelection(t *testing.T) {
 		assert.Equal(t, `<option value=""><option value="a/&#34;b&#34;"><option value="shop" selected>`+
 			`<option value=""><option value="web"><option value="sms" selected>`,
 			strings.Join(regexp.MustCompile(`<option.*?>`).FindAllString(page, -1), ""))
-		assert.Equal(t, "format=csv&amp;from=2000-01-02&amp;to=today", regexp.MustCompile(`format=csv[^"]*`).FindString(page))
+		assert.Equal(t, "format=page.csv&amp;from=2000-01-02&amp;to=today", regexp.MustCompile(`format=page.csv[^"]*`).FindString(page))
 		w := s.get(query + "&format=JSON")
 		assert.Equal(t, "application/json", w.Header().Get("Content-Type"))
 		assert.Equal(t, "attachment; filename=bot-report_2000-01-02_2000-01-02_shop_sms.json", w.Header().Get("Content-Disposition"))
