@@ -52,7 +52,7 @@ func TestSuggestedCommandsCountLikeTheExporter(t *testing.T) {
 	dir := t.TempDir()
 	t.Chdir(dir)
 	run := func(name string, more ...string) string {
-		command := regexp.MustCompile(`<pre><code>bot-exporter (` + name + ` .*?)</code>`).FindStringSubmatch(page)
+		command := regexp.MustCompile(`<pre><code>/\S+ (` + name + ` .*?)</code>`).FindStringSubmatch(page)
 		require.NotNil(t, command, page)
 		require.Contains(t, command[1], "--nats.url=")
 		args := lines(proctest.Run(t, exec.Command("sh", "-c", `printf '%s\n' `+html.UnescapeString(command[1]))))

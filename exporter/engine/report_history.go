@@ -60,6 +60,14 @@ func (e *Engine) UnstoredHistory(now time.Time) ([]history.File, Status) {
 	return e.recorder.Unstored(until), status
 }
 
+// UnstoredReleases returns the finished days that may not be on disk yet, and the releases of the open day. Unlike UnstoredHistory,
+// it does not encode that day, so it is cheap enough for every request.
+func (e *Engine) UnstoredReleases() ([]history.File, []history.Release) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.recorder.Finished(), e.recorder.OpenReleases()
+}
+
 // HistoryMissedUntil returns the stream time up to which an earlier release counted events without recording
 // the report history. It returns 0 if there is no such time, or after HistoryFilled.
 func (e *Engine) HistoryMissedUntil() int64 {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // Limits for the entry of one bot.
@@ -26,9 +27,13 @@ func MustParsePage(text string, funcs template.FuncMap) *template.Template {
 	return template.Must(list.New("page").Funcs(funcs).Parse(text))
 }
 
+// ReleaseFinder returns the times in a span at which a bot had a release, oldest first.
+type ReleaseFinder func(bot string, span timetext.TimeRange) []time.Time
+
 // ListOptions configures a List.
 type ListOptions struct {
 	Cause     func(Subject) Cause // may be nil
+	Releases  ReleaseFinder       // may be nil
 	Zone      *time.Location      // the time zone of the report
 	HasReport bool                // whether the entries can link to the report
 	MaxBots   int
@@ -43,7 +48,7 @@ type List struct {
 
 type botEntry struct {
 	Name                   string
-	Since                  time.Time
+	Since, Earliest        time.Time // the median and the minimum of the incidents' starts
 	Groups                 []causeGroup
 	Rows                   []*row
 	MoreSymptoms, MoreRows int
@@ -79,15 +84,28 @@ func NewList(open []Incident, o ListOptions) List {
 	return list
 }
 
-// FirstDay returns the first day of the report on an incident. For an incident that began before noon, that is the day before,
-// because the early hours alone have too few chats to compare.
+// FirstDay returns the first day of the report on an incident. The report has the week that ends with the incident's first day,
+// because a single day often has too few chats to compare, and a new exporter has no previous period.
 func (l List) FirstDay(since time.Time) string {
-	return since.Add(-12 * time.Hour).In(l.Zone).Format(time.DateOnly)
+	const daysBefore = 6
+	year, month, day := since.In(l.Zone).Date()
+	return time.Date(year, month, day-daysBefore, 0, 0, 0, 0, time.UTC).Format(time.DateOnly)
+}
+
+// ReleasesNear names the releases of a bot around the start of an incident, or returns "". It includes later releases, because
+// the estimated start can be hours early.
+func (l List) ReleasesNear(bot string, since time.Time) string {
+	if l.Releases == nil {
+		return ""
+	}
+	span := timetext.TimeRange{From: since.Add(-report.ReleaseLead), To: since.Add(report.ReleaseLead)}
+	return report.DescribeReleases(l.Releases(bot, span), l.Zone)
 }
 
 func newBotEntry(rows []*row) botEntry {
-	oldest := slices.MinFunc(rows, func(a, b *row) int { return a.Since.Compare(b.Since) })
-	entry := botEntry{Name: oldest.Bot, Since: oldest.Since}
+	// Each start is an estimate, so the earliest of many is often far too early.
+	byStart := slices.SortedFunc(slices.Values(rows), func(a, b *row) int { return a.Since.Compare(b.Since) })
+	entry := botEntry{Name: rows[0].Bot, Since: byStart[len(rows)/2].Since, Earliest: byStart[0].Since}
 	entry.Rows, entry.MoreRows = Shorten(rows, maxRows)
 	room := maxSymptoms
 	for _, group := range groupBy(entry.Rows, func(r *row) string { return r.Cause.Headline() }) {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 var noon = time.Date(2026, 3, 2, 12, 0, 0, 0, time.UTC)
@@ -44,7 +46,7 @@ func TestListGroupsIncidentsByBotAndCause(t *testing.T) {
 	page := render(t, o, recovering, rise("bank", "voice", "handover"), rise("shop", "email", "handover"),
 		rise("shop", "web", "handover"), rise("shop", "sms", "handover"), rise("shop", "web", "fallback"))
 	assert.Equal(t, []string{
-		"Bot shop, since about Mar 2 11:00 UTC",
+		"Bot shop, since about Mar 2 12:00 UTC",
 		"Handover rate is up on web, app (app looks usual again). Fallback rate is up on web.", `Likely cause: model "a". On the web.`,
 		"Handover rate is up on sms.", `Likely cause: topic "b". By SMS.`,
 		"Handover rate is up on email.",
@@ -55,12 +57,44 @@ func TestListGroupsIncidentsByBotAndCause(t *testing.T) {
 	assert.NotContains(t, page, "href", "the report is switched off")
 }
 
-func TestLinksSelectWholeDaysInTheZoneOfTheReport(t *testing.T) {
-	for offset, day := range map[int]string{-1: "2026-03-01", 0: "2026-03-02", 13: "2026-03-02"} {
+func TestLinksBeginSixDaysBeforeTheIncidentInTheZoneOfTheReport(t *testing.T) {
+	for offset, day := range map[int]string{-13: "2026-02-23", -12: "2026-02-24", 11: "2026-02-24", 12: "2026-02-25"} {
 		page := render(t, ListOptions{Zone: time.FixedZone("X", offset*3600), HasReport: true, MaxBots: 1}, rise("a&b #", "web", "handover"))
 		assert.Equal(t, []string{
 			"report?bot=a%26b%20%23&from=" + day + "&to=today", "report?bot=a%26b%20%23&channel=web&from=" + day + "&to=today",
 		}, regexp.MustCompile(`report\?[^"]*`).FindAllString(html.UnescapeString(page), -1))
+	}
+}
+
+func TestHeadingHasTheMedianStartAndItsLinkCoversTheEarliest(t *testing.T) {
+	for want, hours := range map[string][]time.Duration{
+		"Mar 1 23:00": {-13}, "Mar 2 12:00": {0, -13}, "Mar 2 11:00": {5, -13, -1},
+	} {
+		var open []Incident
+		for n, offset := range hours {
+			i := rise("shop", strconv.Itoa(n), "handover")
+			i.Since = noon.Add(offset * time.Hour)
+			open = append(open, i)
+		}
+		page := render(t, ListOptions{Zone: time.UTC, HasReport: true, MaxBots: 1}, open...)
+		assert.Equal(t, []string{"Bot shop, since about " + want + " UTC"}, texts(page, "h3"))
+		assert.Contains(t, page, `<h3><a href="report?bot=shop&amp;from=2026-02-23&amp;to=today">`)
+	}
+}
+
+func TestHeadingNamesTheReleasesWithinADayOfTheStart(t *testing.T) {
+	for want, times := range map[string][]time.Time{
+		"":                             nil,
+		" ▼ Release on 2 March, 13:30": {noon.Add(30 * time.Minute)},
+		" ▼ 2 releases from 2 March, 12:00 to 2 March, 13:00": {noon.Add(-time.Hour), noon},
+	} {
+		releases := func(bot string, span timetext.TimeRange) []time.Time {
+			assert.Equal(t, "shop", bot)
+			assert.Equal(t, timetext.TimeRange{From: noon.AddDate(0, 0, -1), To: noon.AddDate(0, 0, 1)}, span)
+			return times
+		}
+		page := render(t, ListOptions{Zone: time.FixedZone("X", 3600), MaxBots: 1, Releases: releases}, rise("shop", "web", "handover"))
+		assert.Equal(t, []string{"Bot shop, since about Mar 2 13:00 X" + want}, texts(page, "h3"))
 	}
 }
 

@@ -18,12 +18,13 @@ type WhyCommand func(kpi string, of Pair, span timetext.TimeRange) string
 func (b *pageBuilder) changeLists(s *summary) (lists []htmlpage.ChangeList) {
 	const worseTitle = "What got worse"
 	if s.noChangeNote != "" {
-		return []htmlpage.ChangeList{{Title: "What got worse or better", Note: s.noChangeNote}}
+		return []htmlpage.ChangeList{{Title: "What got worse or better", Note: s.noChangeNote, IsAllClear: true}}
 	}
 	if len(s.worse.changes) > 0 {
 		lists = append(lists, b.changeList(worseTitle, "worse", s.worse))
 	} else if len(s.better.changes) > 0 && len(s.evaluators.changes) == 0 {
-		lists = append(lists, htmlpage.ChangeList{Title: worseTitle, Note: "No rate, score or response time got significantly worse."})
+		const note = "No rate, score or response time got significantly worse."
+		lists = append(lists, htmlpage.ChangeList{Title: worseTitle, Note: note, IsAllClear: true})
 	}
 	if len(s.better.changes) > 0 {
 		lists = append(lists, b.changeList("What got better", "better", s.better))

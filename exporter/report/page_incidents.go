@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 )
@@ -35,20 +36,25 @@ func (b *pageBuilder) describe(steps stepRange) string {
 // releasesAtStart names the bot's releases in the first of the steps or shortly before, or returns "" if there were none. It
 // does not say that the incident followed a release, because the order within a step is unknown.
 func (b *pageBuilder) releasesAtStart(bot string, steps stepRange) string {
-	const layout = "2 January, 15:04"
 	start := b.timeline.spans[steps.first]
-	var times []string
+	var times []time.Time
 	for _, release := range b.Releases {
-		if release.Bot == bot && start.From.Sub(release.At) <= releaseLead && release.At.Before(start.To) {
-			times = append(times, release.At.Format(layout))
+		if release.Bot == bot && start.From.Sub(release.At) <= ReleaseLead && release.At.Before(start.To) {
+			times = append(times, release.At)
 		}
 	}
+	return DescribeReleases(times, b.Period.From.Location())
+}
+
+// DescribeReleases returns a phrase such as "Release on 2 January, 15:04" for sorted times, or "" if there are none.
+func DescribeReleases(times []time.Time, zone *time.Location) string {
+	name := func(i int) string { return times[i].In(zone).Format("2 January, 15:04") }
 	switch len(times) {
 	case 0:
 		return ""
 	case 1:
-		return "Release on " + times[0]
+		return "Release on " + name(0)
 	default:
-		return fmt.Sprintf("%d releases from %s to %s", len(times), times[0], times[len(times)-1])
+		return fmt.Sprintf("%d releases from %s to %s", len(times), name(0), name(len(times)-1))
 	}
 }

@@ -17,12 +17,12 @@ type Release struct {
 	At  time.Time
 }
 
-// releaseLead is how long before the first step of an incident a release can be, and still be named with it.
-const releaseLead = 24 * time.Hour
+// ReleaseLead is how long before the first step of an incident a release can be, and still be named with it.
+const ReleaseLead = 24 * time.Hour
 
 // ReleaseSpan returns the time whose releases a report needs. An incident can begin in the first step of the period.
 func (q *Query) ReleaseSpan() timetext.TimeRange {
-	return timetext.TimeRange{From: q.Period.From.Add(-releaseLead), To: q.Period.To}
+	return timetext.TimeRange{From: q.Period.From.Add(-ReleaseLead), To: q.Period.To}
 }
 
 // releaseCount returns the series that count releases, or an empty Count if no module has them.

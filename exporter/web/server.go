@@ -59,6 +59,7 @@ type Options struct {
 	Report          http.Handler    // serves /report; if it is nil, the page is disabled
 	Grafana         *url.URL        // base URL for links to dashboards; may be nil
 	Windows         []time.Duration // rolling windows for unique users; empty selects the defaults
+	Program         string          // the shell-quoted name that runs this program; empty selects bot-exporter
 	ConnectionFlags []string        // non-default flags that other commands need to reach the stream
 	SettingFlags    []string        // flags that make other commands count events like this exporter
 	ReportFlags     []string        // flags that make the report command read the history
@@ -72,8 +73,9 @@ type Options struct {
 	Storage       func() *StorageProblem    // returns the embedded NATS server's shortage of storage, or nil; may be nil
 	RejectedReads func() map[string]float64 // counts the GET and HEAD requests that the receiver rejected, by reason; may be nil
 
-	Cause func(incident.Subject) incident.Cause // returns the likely cause of an open incident; may be nil
-	Zone  *time.Location                        // the time zone of the report; nil means UTC
+	Cause    func(incident.Subject) incident.Cause // returns the likely cause of an open incident; may be nil
+	Releases incident.ReleaseFinder                // may be nil
+	Zone     *time.Location                        // the time zone of the report; nil means UTC
 }
 
 // Handler returns the handler for /metrics, the health checks, the status page, the report, the current

@@ -148,9 +148,10 @@ func (d *statusPageData) suggestCommands(o Options) {
 	}
 	shared := slices.Concat(o.ConnectionFlags, o.SettingFlags)
 	flags := slices.Concat(from, shared, o.ReportFlags, []string{"--output=report.html"})
-	d.ReportCommand = "bot-exporter report " + strings.Join(flags, " ")
-	d.CheckCommand = strings.Join(slices.Concat([]string{"bot-exporter check --nats"}, shared, o.WhyFlags), " ")
-	d.WhyCommand = strings.Join(slices.Concat([]string{"bot-exporter why 'Containment rate'"}, shared, o.WhyFlags), " ")
+	program := cmp.Or(o.Program, "bot-exporter")
+	d.ReportCommand = program + " report " + strings.Join(flags, " ")
+	d.CheckCommand = strings.Join(slices.Concat([]string{program, "check --nats"}, shared, o.WhyFlags), " ")
+	d.WhyCommand = strings.Join(slices.Concat([]string{program, "why 'Containment rate'"}, shared, o.WhyFlags), " ")
 }
 
 // summarizeModules fills in the totals of the stream and the modules that have no data yet.

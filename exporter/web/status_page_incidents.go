@@ -27,7 +27,7 @@ func newIncidentSection(e Engine, families []metric.Family, now time.Time, o Opt
 	var open []incident.Incident
 	e.Read(func(set *collectors.Set) { open = incident.Open(set, now) })
 	section.List = incident.NewList(open, incident.ListOptions{
-		Cause: o.Cause, Zone: cmp.Or(o.Zone, time.UTC), HasReport: o.Report != nil, MaxBots: maxListedIncidents,
+		Cause: o.Cause, Releases: o.Releases, Zone: cmp.Or(o.Zone, time.UTC), HasReport: o.Report != nil, MaxBots: maxListedIncidents,
 	})
 	section.IsTested = len(incident.ReadGauge(families, collectors.BaselineDeviation, now)) > 0
 	section.Learning, section.MoreLearning = incident.Shorten(learningChannels(families, now), maxListedIncidents)

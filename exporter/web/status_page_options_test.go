@@ -51,3 +51,11 @@ func TestStatusPageShowsItsOptions(t *testing.T) {
 func TestBuildFromSourceNamesItsRevision(t *testing.T) {
 	assert.Regexp(t, `^bot-exporter, built from source \(revision \w{1,12}, go.+\)$`, versionString())
 }
+
+func TestCommandsOfTheStatusPageStartWithTheRunningProgram(t *testing.T) {
+	var data statusPageData
+	data.suggestCommands(Options{Program: "'/my bin/exporter'"})
+	for _, command := range []string{data.ReportCommand, data.CheckCommand, data.WhyCommand} {
+		assert.Regexp(t, `^'/my bin/exporter' (report|check|why) `, command)
+	}
+}

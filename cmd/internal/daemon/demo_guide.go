@@ -28,6 +28,9 @@ Since a release of the bot bank at %[6]s, its tool %[7]q has been failing. For e
 
   %[2]s why BotToolErrorsHigh %[8]s
 
+The simulated traffic grows from month to month, and rises sharply an hour before this release, so that
+the incident is detected at any time of day. The traffic is not its cause.
+
 To see the alerts fire, run this command in the project's clone, and open the address that it prints:
 
   make prometheus SCRAPE_TARGET=%[1]s

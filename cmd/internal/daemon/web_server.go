@@ -33,12 +33,14 @@ func (d *daemon) configurePages(eng *engine.Engine, store engine.Store) (fill *h
 	o := &d.webOptions
 	o.Log = d.log.Logger
 	o.Windows = d.cfg.KPIs.Session.Windows
+	o.Program = cli.SuggestedProgram()
 	o.ReportFlags = cli.StoragePathFlag(d.storagePath)
 	o.WhyFlags = cli.LegacySettingFlags(d.storagePath)
 	if eng.Status().KeepsMapping {
 		o.WhyFlags = cli.StoragePathFlag(d.storagePath)
 	}
 	o.Zone = eng.ConfiguredSettings().KPIs.Session.Location
+	o.Releases = releaseFinder(eng, cli.CheckpointDir(d.storagePath))
 	if d.httpReload {
 		o.Reload = func() (string, error) { return d.reloadConfig(eng) }
 	}

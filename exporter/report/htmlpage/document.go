@@ -12,6 +12,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 )
 
 var (
@@ -51,16 +52,32 @@ type Document struct {
 }
 
 // Parts is a rendered page in two parts, so that a server can cache it and still show the current incidents between them.
-type Parts struct{ Top, Rest template.HTML }
+type Parts struct {
+	Top, Rest template.HTML
+	PeriodEnd time.Time // the end of the selected period, which can be in the future
+	allClear  string    // the panel in Rest that says that nothing got worse; empty if there is none
+}
+
+// WithoutAllClear returns the page without the panel that says that nothing got worse.
+func (p Parts) WithoutAllClear() Parts {
+	p.Rest = template.HTML(strings.Replace(string(p.Rest), p.allClear, "", 1)) //nolint:gosec // Only a whole element is removed.
+	return p
+}
 
 // Write writes the whole page.
 func (d *Document) Write(w io.Writer) error { return templates.Execute(w, d) }
 
-// Render returns the page in two parts.
+// Render returns the page of a report in two parts.
 func (d *Document) Render() (Parts, error) {
-	var top, rest bytes.Buffer
+	var top, rest, allClear bytes.Buffer
 	err := errors.Join(templates.ExecuteTemplate(&top, "top", d), templates.ExecuteTemplate(&rest, "rest", d))
-	return Parts{template.HTML(top.String()), template.HTML(rest.String())}, err //nolint:gosec // The templates have escaped all text.
+	for _, list := range d.Overview.Changes {
+		if list.IsAllClear {
+			err = errors.Join(err, templates.ExecuteTemplate(&allClear, "changes", list))
+		}
+	}
+	//nolint:gosec // The templates have escaped all text.
+	return Parts{Top: template.HTML(top.String()), Rest: template.HTML(rest.String()), allClear: allClear.String()}, err
 }
 
 // DropDuplicateCharts removes the charts that the overview already has from the sections.

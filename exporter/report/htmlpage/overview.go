@@ -24,6 +24,7 @@ type ChangeList struct {
 	Title, Verdict, Note string
 	Incidents            []Incident
 	HasCommands          bool
+	IsAllClear           bool // the note says that nothing got worse
 }
 
 // Incident is a group of simultaneous changes in a ChangeList.

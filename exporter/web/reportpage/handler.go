@@ -106,7 +106,7 @@ func (h reportHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.writeMessage(w, q, j.result.err)
 	case q.format == "html":
 		w.Header().Set("Content-Type", contentTypes[q.format])
-		_ = h.writePage(w, j.result.page, q.bot) // It fails only if the client is gone.
+		_ = h.writePage(w, j.result.page, q.selection) // It fails only if the client is gone.
 	default:
 		name := j.result.fileName + "." + q.format
 		w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))

@@ -62,9 +62,10 @@ type reportServer struct {
 	reporter *Reporter
 	log      proctest.Output
 
-	firstEvent time.Time     // time of the only event
-	takes      time.Duration // duration of each calculation
-	fail       func() error  // if set, replaces the result of each calculation
+	firstEvent  time.Time     // time of the first event
+	moreSenders []report.Pair // each sends another event at that time
+	takes       time.Duration // duration of each calculation
+	fail        func() error  // if set, replaces the result of each calculation
 
 	started, running, canceled atomic.Int32
 }
@@ -106,6 +107,12 @@ func (s *reportServer) make(ctx context.Context, o report.Options) (*report.Repo
 	replay := func(_ context.Context, set *collectors.Set) (time.Time, error) {
 		e := event.Event{Kind: event.MessageUser, ID: "1", Bot: `a/"b"`, Channel: "web", Chat: "c", User: "u"}
 		set.Apply(s.firstEvent.UnixNano(), &e, nil)
+		for _, p := range s.moreSenders {
+			e.ID += "+"
+			e.Bot = p.Bot
+			e.Channel = p.Channel
+			set.Apply(s.firstEvent.UnixNano(), &e, nil)
+		}
 		return time.Now(), nil
 	}
 	return report.Make(ctx, &report.Events{Config: collectors.Defaults(), Run: replay}, o)

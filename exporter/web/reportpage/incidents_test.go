@@ -9,11 +9,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
 func TestCachedReportHasTheCurrentIncidents(t *testing.T) {
@@ -65,5 +67,41 @@ func TestReportWithOnlyAStartTimeEndsNow(t *testing.T) {
 			require.Equal(t, http.StatusOK, w.Code)
 			require.Equal(t, title, regexp.MustCompile(`<h1>(.*) <small`).FindStringSubmatch(w.Body.String())[1])
 		}
+	})
+}
+
+func TestAllClearIsOmittedOnlyIfAnOpenIncidentTouchesTheSelection(t *testing.T) {
+	inReportBubble(t, func(t *testing.T, s *reportServer) {
+		set := collectors.New(collectors.Defaults())
+		s.Handler = s.reporter.Handler(engineWithSet{idleEngine(t), set})
+		s.takes = 0 // so that no report expires
+		s.moreSenders = []report.Pair{{Bot: `a/"b"`, Channel: "voice"}, {Bot: "shop", Channel: "web"}}
+		const bot = "&bot=a/%22b%22"
+		touches := map[string]bool{
+			"from=today": true, "from=now-6d/d&channel=web" + bot: true,
+			"from=yesterday&to=yesterday": false, "from=today&channel=voice": false, "from=today&bot=shop": false,
+		}
+		hasAllClear := func(query string) bool {
+			w := s.get(query)
+			require.Equal(t, http.StatusOK, w.Code)
+			require.Equal(t, strings.Count(w.Body.String(), "<div"), strings.Count(w.Body.String(), "</div>"))
+			return strings.Contains(w.Body.String(), "No rate, score or response time")
+		}
+		for query := range touches {
+			require.True(t, hasAllClear(query), query)
+		}
+
+		for n, age := range []time.Duration{25 * time.Hour, time.Hour} {
+			for i := range 100 {
+				id := strconv.Itoa(100*n + i)
+				e := event.Event{Kind: event.ToolCalled, ID: id, Bot: `a/"b"`, Channel: "web", Chat: id, Tool: "orders"}
+				e.Error = []string{"", "timeout"}[n]
+				set.Apply(time.Now().Add(-age).UnixNano(), &e, nil)
+			}
+		}
+		for query, want := range touches {
+			assert.Equal(t, !want, hasAllClear(query), query)
+		}
+		assert.EqualValues(t, len(touches), s.started.Load(), "calculations")
 	})
 }

@@ -37,7 +37,8 @@ type Config struct {
 	Why     report.WhyCommand   // may be nil
 	Chats   report.ChatsCommand // may be nil
 
-	Cause func(incident.Subject) incident.Cause // returns the likely cause of an open incident; may be nil
+	Cause    func(incident.Subject) incident.Cause // returns the likely cause of an open incident; may be nil
+	Releases incident.ReleaseFinder                // may be nil
 
 	Downloads ChatDownloads // nil if they are disabled
 }
