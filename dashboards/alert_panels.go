@@ -2,6 +2,7 @@ package dashboards
 
 import (
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -45,7 +46,7 @@ var (
 const learnedRule = "learned"
 
 // infoSortedLast replaces the severity "info" in queries, because Grafana sorts a table by its unmapped texts.
-const infoSortedLast = "warning_or_less"
+const infoSortedLast = "z_info"
 
 // severityMapping gives severities their names and colors.
 var severityMapping = dashboard.ValueMapping{ValueMap: &dashboard.ValueMap{Type: dashboard.MappingTypeValueToText,
@@ -138,16 +139,21 @@ func incidentViewsUpTo(length rules.Duration) (indexes []string) {
 func (b *board) withIncidentView(e promql.Expr) promql.Expr {
 	subject := []metric.Label{metric.Bot, metric.Channel, alertSegment, alertTool}
 	alert := append([]metric.Label{alertName, alertBaseline}, subject...)
-	recovery := b.allBots().Of(collectors.IncidentRecovery).Each().Where(">", 0)
-	lastChange := recovery.Or(b.allBots().Of(collectors.IncidentStart).Each().Where(">", 0)).Max(subject...)
+	recovery := b.ofJob(collectors.IncidentRecovery).Each().Where(">", 0)
+	lastChange := recovery.Or(b.ofJob(collectors.IncidentStart).Each().Where(">", 0)).Max(subject...)
 	isLearned := promql.Scope{}.Of(alerts).Is(alertBaseline, learnedRule).Each().Max(alert...)
 	activeSince := promql.Scope{}.Of(alertsActiveSince).Each().Min(alert...)
 	start := isLearned.MulCopying(nil, lastChange, subject...).Or(activeSince)
 
 	views := rules.IncidentViews()
 	age := promql.Time().Sub(start).Div(promql.Number(time.Duration(views[0].Window).Seconds()))
-	index := age.Func("clamp_min", 1).Func("log2").Func("floor").Func("clamp_max", float64(len(views)-1))
+	index := age.Func("clamp", 1, math.Exp2(float64(len(views)-1))).Func("log2").Func("floor")
 	return e.MulCopying([]metric.Label{incidentView}, index.CountValues(incidentView, alert...), alert...)
+}
+
+// ofJob selects a metric with no variable but the job. It keeps a query short if a join with the firing alerts applies the others.
+func (b *board) ofJob(d *metric.Def) promql.Selector {
+	return promql.Scope{Target: promql.Dashboard(b.cfg.matchers()...).Target}.Of(d)
 }
 
 // anyTextAs displays the same text in place of every value.
@@ -172,27 +178,25 @@ func (b *board) alertList() *panel {
 	p := b.table("Firing alerts", "Firing alerts for the selected bots and channels and for the exporter, most severe first, and then "+
 		"newest first. Alerts that Grafana evaluates are not listed.\n\n"+
 		"Click an alert name to see its chart, or \"Runbook\" for steps to fix the problem.").
-		labelColumn("Alert", alertName, minWidth(230), linked(toDashboard)).
+		labelColumn("Alert", alertName, minWidth(220), linked(toDashboard)).
 		labelColumn("Bot", metric.Bot, minWidth(80)).
 		labelColumn("Channel", metric.Channel).
 		labelColumn("Segment", alertSegment, minWidth(108)).
 		labelColumn("Tool", alertTool, minWidth(108)).
+		labelColumn("Likely cause", self.Cause, minWidth(296), mapped(regexMapping("(.+)", "Likely cause: $1"))).
 		labelColumn("Severity", severity, cellWidth(84), coloredText(), mapped(severityMapping)).
 		addColumn(alertModule.Name, alertModule.Name, hide()).
 		addColumn(alertRule.Name, "Range", append(hide(), mapped(b.rangeMappings()...))).
-		addColumn(alertState.Name, "Runbook", b.runbookCell())
+		addColumn(incidentView.Name, "Runbook", b.runbookCell())
 
 	subject := []metric.Label{alertName, metric.Bot, metric.Channel, alertSegment, alertTool}
-	starts := b.firingAlerts().Each().MulIgnoring(alertState, promql.Scope{}.Of(alertsActiveSince).Each())
+	starts := promql.Scope{}.Of(alertsActiveSince).Each().AndIgnoring(alertState, b.firingAlerts().Each())
 	oldest := b.withIncidentView(starts.Lowest(subject...))
 	since := oldest.JoinLabels(alertRule, alertName, alertBaseline, alertWindow, incidentView).
-		Min(append(subject, severity, alertModule, alertRule, alertState)...)
+		Min(append(subject, severity, alertModule, alertRule, incidentView)...)
 	since = b.withLikelyCause(since)
 	since = withBotAndChannel(promql.Number(1000).Mul(since)).ReplaceLabel(severity, severity, "info", infoSortedLast)
-	p.column("Since", since, unit("time:[firing since] MMM D, HH:mm"), cellWidth(196))
-	if len(b.alertsByCauseKPI()) > 0 {
-		p.labelColumn("Likely cause", self.Cause, minWidth(260)) // comes last, so that a narrow screen cuts off nothing else
-	}
+	p.column("Since", since, unit("time:[fired] MMM D, HH:mm"), cellWidth(144))
 
 	o := options[table.Options](p)
 	o.ShowHeader = false // leaves room for another alert
@@ -200,31 +204,25 @@ func (b *board) alertList() *panel {
 	return p.noValue("No Prometheus alerts are firing").atPresent()
 }
 
-// alertsByCauseKPI returns the names of the dashboard's own alerts whose causes the exporter searches for.
-func (b *board) alertsByCauseKPI() map[string]string {
+// withLikelyCause adds the label cause to the alerts for which an exporter has named a cause. Without any, the table has no such column.
+// A second query would be simpler, but Grafana 12.4 would then show an empty grid instead of the text for no alerts.
+func (b *board) withLikelyCause(e promql.Expr) promql.Expr {
 	names := map[string]string{}
 	for _, a := range b.alertRules {
-		if a.CauseKPI != "" && collectors.DashboardOf(a.Module) == b.UID {
+		if a.CauseKPI != "" {
 			names[a.CauseKPI] = a.Name
 		}
 	}
-	return names
-}
-
-// withLikelyCause adds the label cause to the alerts for which an exporter has named a cause. Without any, the table has no such column.
-func (b *board) withLikelyCause(e promql.Expr) promql.Expr {
-	names := b.alertsByCauseKPI()
 	if len(names) == 0 {
 		return e
 	}
-	named := b.of(self.IncidentCause).Not(self.Cause, "").Each().ReplaceLabel(self.Cause, self.Cause, "(.+)", "Likely cause: $1")
+	named := b.ofJob(self.IncidentCause).Not(self.Cause, "").Each()
 	for _, kpi := range slices.Sorted(maps.Keys(names)) {
 		named = named.ReplaceLabel(self.CauseKPI, alertName, kpi, names[kpi])
 	}
 	alert := []metric.Label{alertName, metric.Bot, metric.Channel}
-	onePerAlert := named.Max(append(alert, self.Cause)...).Lowest(alert...) // replicas and partitions may disagree
-	all := onePerAlert.OrIgnoring(self.Cause, promql.Scope{}.Of(alerts).Each().Max(alert...))
-	return e.MulCopying([]metric.Label{self.Cause}, all, alert...)
+	onePerAlert := named.OrOn(promql.Scope{}.Of(alerts).Each(), alert...).Lowest(alert...) // replicas and partitions may disagree
+	return e.MulCopying([]metric.Label{self.Cause}, onePerAlert, alert...)
 }
 
 // withBotAndChannel makes the links of an alert without a bot or a channel select all of them.
@@ -240,7 +238,7 @@ func (b *board) runbookCell() []field {
 	}
 	link := linkTo("Open the runbook", strings.TrimSuffix(dir, "/")+"/${__data.fields.Alert}.md")
 	link.TargetBlank = new(true)
-	return []field{cellWidth(90), linked(link), mapped(anyTextAs("Runbook"))}
+	return []field{cellWidth(76), linked(link), mapped(anyTextAs("Runbook"))}
 }
 
 // alertHistory shows which alerts fired in the last week, how often and for how long. Simultaneous

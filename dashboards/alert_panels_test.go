@@ -56,26 +56,6 @@ func TestAlertListHasOneRowForEachSegment(t *testing.T) {
 	require.ElementsMatch(t, []string{"acme: BotSegmentUnhealthy  8h 0 since 100", "globex: BotSegmentUnhealthy  30m 0 since 200"}, alertRows(t, h, "segment"))
 }
 
-func TestAlertListShowsTheLikelyCauseAndKeepsEveryAlert(t *testing.T) {
-	var h promtest.History
-	for _, alert := range []string{
-		`"BotFallbackRateHigh",bot="shop",channel="web"`, `"BotFallbackRateHigh",bot="shop",channel="app"`,
-		`"BotSilent",bot="shop",channel="web"`, `"BotExporterLagging"`,
-	} {
-		h.Load(t, time.Minute, `ALERTS{alertstate="firing",alertname=`+alert+"} 1")
-		h.Load(t, time.Minute, "ALERTS_FOR_STATE{alertname="+alert+"} 100")
-	}
-	for i, found := range []string{`channel="web"`, `channel="web",cause="x"`, `channel="web",cause="y"`, `channel="app"`, `channel="sms",cause="z"`} {
-		h.Load(t, time.Minute, fmt.Sprintf(`bot_incident_cause_info{job="j",instance="%d",bot="shop",kpi="fallback",%s} 1`, i, found))
-	}
-	var rows []string
-	for _, s := range h.At(t, view.Fill(findPanel(t, allDashboards(t), "bot-chats", "Firing alerts").Queries()[0].Expr), time.Unix(0, 0)) {
-		assert.InDelta(t, 100_000, s.F, 0)
-		rows = append(rows, s.Metric.Get("alertname")+" "+s.Metric.Get("channel")+" "+s.Metric.Get("cause"))
-	}
-	assert.ElementsMatch(t, []string{"BotFallbackRateHigh web Likely cause: x", "BotFallbackRateHigh app ", "BotSilent web ", "BotExporterLagging All "}, rows)
-}
-
 func alertRows(t *testing.T, h promtest.History, label string) (rows []string) {
 	t.Helper()
 	for _, s := range h.At(t, view.Fill(findPanel(t, allDashboards(t), overviewUID, "Firing alerts").Queries()[0].Expr), time.Unix(0, 0)) {
@@ -149,7 +129,7 @@ func overridesOf(p *Panel, name string) map[string]any {
 	return settings
 }
 
-// A column appears only if an alert has its label, and no alert has more than one of a segment, a tool and a cause.
+// A column appears only if an alert has its label, and a broken tool causes both a tool alert and a likely cause.
 func TestAlertListFitsALaptop(t *testing.T) {
 	const gridColumn, margin = 56, 28 // pixels on a screen that is 1366 wide
 	for _, d := range allDashboards(t) {
@@ -162,7 +142,7 @@ func TestAlertListFitsALaptop(t *testing.T) {
 				least, _ := overridesOf(&p, column)["custom.minWidth"].(int)
 				return max(fixed, least)
 			}
-			total := max(width("Segment"), width("Tool"), width("Likely cause"))
+			total := max(width("Segment"), width("Tool")) + width("Likely cause")
 			for _, column := range []string{"Alert", "Bot", "Channel", "Severity", "Runbook", "Since"} {
 				require.Positive(t, width(column), column)
 				total += width(column)

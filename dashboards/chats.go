@@ -102,7 +102,7 @@ func chatsBoard(b *board) {
 		b.multiStat("Chat frequency and duration", "How long chats last and how often users chat.\n\n"+
 			"- **Average chat duration**: time from the start of a chat to its last activity.\n"+
 			"- **Chats per user**: chats divided by unique users, over the period selected under \"User "+
-			"window\".", collectors.AverageChatDuration).
+			"window\", if Prometheus has data for all of it.", collectors.AverageChatDuration).
 			instant("chats per user"+userWindowSuffix, b.perUser(collectors.Chats), decimals(2)).noValue(noClosedChats),
 		b.repeatContactRate(),
 		b.kpi(collectors.ProactiveReplyRate).noValue(noOutreach),
@@ -116,6 +116,7 @@ func chatsBoard(b *board) {
 		"message.\n"+
 		"- **Fallback rate**: percentage of bot messages, except proactive ones, saying that the bot did not understand.").
 		kpi("Chats", collectors.Chats, bar(primary)...).
+		incompleteColumn(collectors.ChatsOutcome).
 		kpi("Containment rate", collectors.Containment).
 		kpi("Abandonment rate", collectors.AbandonedChats).
 		kpi("Fallback rate", collectors.FallbackRate).sortBy("Chats").noValue(noStartedChats).withWidth(18))

@@ -3,6 +3,9 @@ package dashboards
 import (
 	"time"
 
+	"github.com/grafana/grafana-foundation-sdk/go/common"
+	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
+
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
@@ -50,6 +53,7 @@ func (b *board) longestWaitChart() *panel {
 	const step = promql.Interval + ":1m" // the step before each point
 	longest := b.scope.OfSenders(wait.EachOver("max_over_time", step), collectors.WaitingNow.Requires, step, "").Max()
 	return p.query("longest wait", false, "", scale.apply(longest), color(primary)).
+		chart(func(c *timeseries.FieldConfig) { c.LineInterpolation = new(common.LineInterpolationStepBefore) }).
 		latest("latest", scale.apply(b.withHumanAgents(wait.Each()).Max())).
 		watchedBy(alert).noValue(noAccepted)
 }

@@ -36,7 +36,7 @@ func (b *board) perStep(k collectors.KPI, by ...metric.Label) promql.Expr {
 // lastInStep returns the last value that a query of gauges had in each step of a chart.
 func lastInStep(e promql.Expr) promql.Expr { return e.Over("last_over_time", promql.Interval, "1m") }
 
-// withTrailingSteps makes each point of a chart cover the step before it, so that a change never appears before its cause.
+// withTrailingSteps makes each point of a chart cover the step before it, so that the last point is no partial count.
 func (p *panel) withTrailingSteps() *panel {
 	*p.Description += "\n\nEach point covers the step before it. The large dot covers one step up to the end of the time range."
 	p.trailing = true
@@ -70,7 +70,7 @@ func countBars(c string) []field {
 	return []field{
 		color(c), unit(unitCount), decimals(0), fromZero(),
 		custom("drawStyle", common.GraphDrawStyleBars),
-		custom("barAlignment", common.BarAlignmentAfter),
+		custom("barAlignment", common.BarAlignmentBefore),
 		custom("barWidthFactor", 0.9),
 		custom("fillOpacity", 20),
 		custom("lineWidth", 0),

@@ -180,6 +180,28 @@ func TestAxesOfSharesHaveASoftMaximum(t *testing.T) {
 	}
 }
 
+// A value for the step before its timestamp belongs to that step. A trailing window or a running total holds from its timestamp on.
+func TestLinesAreDrawnAcrossTheStepThatTheyCover(t *testing.T) {
+	for _, d := range allDashboards(t) {
+		for _, p := range d.Panels {
+			c, ok := p.FieldConfig.Defaults.Custom.(*timeseries.FieldConfig)
+			if !ok || *c.DrawStyle == common.GraphDrawStyleBars {
+				continue
+			}
+			want := common.LineInterpolationStepAfter
+			if strings.Contains(p.Queries()[0].Expr, "["+string(promql.Interval)) && *p.Title != "Month-to-date cost" {
+				want = common.LineInterpolationStepBefore
+			}
+			assert.Equal(t, want, *c.LineInterpolation, "%s: %s", d.UID, *p.Title)
+			for _, q := range p.Queries() {
+				if alignment, ok := overridesOf(&p, *q.RefId)["custom.barAlignment"]; ok {
+					assert.Equal(t, common.BarAlignmentBefore, alignment, "%s: %s", d.UID, *p.Title)
+				}
+			}
+		}
+	}
+}
+
 func TestLinesAndChartsOfAlertsNeverReadAhead(t *testing.T) {
 	linked := map[rules.Panel]bool{}
 	for _, p := range PanelsOf(allDashboards(t), rules.AlertRules(rules.Defaults())) {
@@ -192,9 +214,6 @@ func TestLinesAndChartsOfAlertsNeverReadAhead(t *testing.T) {
 			hasLines := ok && *c.DrawStyle != common.GraphDrawStyleBars
 			if !hasLines && !showsAlert {
 				continue
-			}
-			if ok {
-				assert.Equal(t, new(common.LineInterpolationStepAfter), c.LineInterpolation, "%s: %s", d.UID, *p.Title)
 			}
 			for _, q := range p.Queries() {
 				assert.NotContains(t, q.Expr, promql.NextStep, "%s: %s", d.UID, *p.Title)

@@ -2,6 +2,7 @@ package dashboards
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/grafana/grafana-foundation-sdk/go/common"
@@ -62,7 +63,12 @@ func (b *board) kpi(k collectors.KPI) *panel {
 		size = size.AndAny(now)
 	}
 	p.instant(smallSample, size).override("byName", smallSample, mapped(numberAs("("+noun+": only $1)")))
-	return p.withCaption(comparedPeriod, smallSample)
+	if !slices.Contains(p.Metrics, collectors.ChatsOutcome) {
+		return p.withCaption(comparedPeriod, smallSample)
+	}
+	p.instant(incomplete, p.incompleteOutcomes(collectors.ChatsOutcome))
+	p.override("byName", incomplete, mapped(numberAs("("+incomplete+")")))
+	return p.withCaption(comparedPeriod, smallSample, incomplete)
 }
 
 // large lets a tile's value fill the tile. With a fixed size, the text for missing data would not fit.
@@ -78,12 +84,8 @@ func (p *panel) large() *panel {
 // withCaption shows the named fields above one large value. It converts them to text, because Grafana names
 // each row of a stat panel after the texts in that row. Units do not apply there, so value mappings format them.
 func (p *panel) withCaption(names ...string) *panel {
-	var conversions []object
-	for _, name := range names {
-		conversions = append(conversions, object{"targetField": name, "destinationType": "string"})
-	}
 	options[stat.Options](p).ReduceOptions.Values = new(true)
-	return p.large().set(color(primary)).transform("convertFieldType", object{"conversions": conversions})
+	return p.large().set(color(primary)).convert("string", names...)
 }
 
 // numberAs displays a number in a caption as the given text, in which $1 stands for the number.

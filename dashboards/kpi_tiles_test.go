@@ -2,6 +2,8 @@ package dashboards
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -81,5 +83,44 @@ func TestIncompleteEarlierPeriodIsNotCompared(t *testing.T) {
 		lines := shownLines(t, b.kpi(c.k), h, complete.Add(-6*time.Hour), ".*")
 		require.Contains(t, lines, thisPeriod, c.k.Name)
 		require.Len(t, lines, 1, c.k.Name)
+	}
+}
+
+func TestFiguresPerUserNeedSamplesOfTheWholeWindow(t *testing.T) {
+	h, _ := hourlyHistory(t, 8, map[string]float64{`bot_chats_started_total{}`: 10, `bot_messages_total{sender="user"}`: 30})
+	h.Load(t, time.Hour, `bot_users_active{window="7d"} 840x192`)
+	for _, c := range []struct {
+		uid, title, line string
+		want             float64
+	}{{"bot-chats", "Chat frequency and duration", "chats per user", 2}, {"bot-messages", "Messages per user", "messages per user", 6}} {
+		tile := findPanel(t, allDashboards(t), c.uid, c.title)
+		after := func(age time.Duration) []float64 {
+			return chartLines(t, tile, h, day, time.Unix(0, 0).Add(age), ".*")[c.line+userWindowSuffix]
+		}
+		require.Empty(t, after(7*day-time.Hour), c.title)
+		require.InDeltaSlice(t, []float64{c.want}, after(7*day), 1e-9, c.title)
+	}
+}
+
+func TestOutcomesAreMarkedAsIncompleteInLessThanADay(t *testing.T) {
+	h, end := hourlyHistory(t, 2, map[string]float64{
+		`bot_chats_outcome_total{outcome="contained"}`: 10, `bot_chats_outcome_total{outcome="abandoned"}`: 1,
+		`bot_topic_chats_total{topic="a"}`: 10, `bot_segment_chats_total{segment="a"}`: 10,
+	})
+	for _, c := range []struct{ uid, title, mark string }{
+		{overviewUID, "Containment rate", incomplete},
+		{"bot-chats", "Containment rate", incomplete},
+		{"bot-chats", "Abandonment rate", incomplete},
+		{"bot-chats", "Bots and channels", incomplete},
+		{"bot-topics", "Topics, worst first", incomplete},
+		{"bot-segments", "Segments, worst first", incomplete},
+		{"bot-quality", "Resolution and containment", "outcomes"},
+	} {
+		p := findPanel(t, allDashboards(t), c.uid, c.title)
+		short := chartLines(t, p, h, 5*time.Hour, end, ".*")
+		yesterday := chartLines(t, p, h, day-time.Second, end, ".*")
+		require.Equal(t, []float64{1}, short[c.mark], c.title)
+		require.NotContains(t, yesterday, c.mark, c.title)
+		require.Subset(t, slices.Collect(maps.Keys(short)), slices.Collect(maps.Keys(yesterday)), "%s must keep its values", c.title)
 	}
 }

@@ -137,16 +137,12 @@ func (b *board) rateTrendOver(k collectors.KPI, baseline *collectors.Baseline, w
 		p.withUsual(k, baseline)
 	}
 	*p.Description += requiresNote(k)
-	if l, ok := b.limitOf(k); ok && k.LowIsBad {
-		// Such a rate is normally high, so an axis from 0 would flatten its changes.
-		p.set(anyMinimum()).chart(func(c *timeseries.FieldConfig) {
-			if l.noLine {
-				c.AxisSoftMin = nil
-				return
-			}
-			c.AxisSoftMin = new(0.9 * l.Critical)
-			c.AxisSoftMax = new(min(1, 1.1*l.Warning)) // keeps the threshold visible if the rate is 0
-		})
+	// An axis from 0 would flatten a rate that is normally high, and an axis that fits the data would make chance look like an incident.
+	switch l, ok := b.limitOf(k); {
+	case ok && k.LowIsBad && !l.noLine:
+		p.set(anyMinimum()).softAxis(0.9*l.Critical, min(1, 1.1*l.Warning)) // keeps the threshold visible if the rate is 0
+	case k.Name == collectors.Containment.Name:
+		p.set(anyMinimum()).softAxis(0.6, 1)
 	}
 	return p
 }

@@ -237,8 +237,24 @@ func TestThresholdWithoutAnAlertIsDrawnOnlyIfChosen(t *testing.T) {
 	for uid, title := range map[string]string{"bot-chats": containmentChart, "bot-satisfaction": "Survey response rate over time"} {
 		settings := findPanel(t, allDashboards(t), uid, title).FieldConfig.Defaults
 		assert.Nil(t, settings.Thresholds, title)
-		assert.Nil(t, settings.Custom.(*timeseries.FieldConfig).AxisSoftMin, "%s: the axis must follow the data", title)
 		assert.NotNil(t, findPanel(t, chosen, uid, title).FieldConfig.Defaults.Thresholds, title)
+	}
+}
+
+func TestAxesKeepChanceFlat(t *testing.T) {
+	for _, c := range []struct {
+		uid, title string
+		from, to   float64
+	}{
+		{"bot-chats", containmentChart, 0.6, 1},
+		{overviewUID, containmentChart, 0.6, 1},
+		{"bot-satisfaction", "Survey response rate over time", 0, 0.05},
+		{"bot-llm", llmErrorChart, 0, 0.5},
+		{"bot-llm", "Tool error rate (all models)", 0, 0.5},
+	} {
+		axis := findPanel(t, allDashboards(t), c.uid, c.title).FieldConfig.Defaults.Custom.(*timeseries.FieldConfig)
+		assert.Equal(t, &c.from, axis.AxisSoftMin, c.title)
+		assert.Equal(t, &c.to, axis.AxisSoftMax, c.title)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/grafana/grafana-foundation-sdk/go/common"
+	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -18,6 +19,12 @@ const minTrendCalls = 10
 // outageRate is the error rate above which a chart also draws the rate in a short window. Smoothing would flatten a
 // brief outage, but the short window alone has too few calls of a small bot.
 const outageRate = 0.1
+
+// errorAxisMax is the soft maximum of error charts. One failure among minTrendCalls reaches a fifth of that height.
+const errorAxisMax = 0.5
+
+// severalFailures lies between one failure and two, because Prometheus extrapolates counts.
+const severalFailures = 1.5
 
 // outageSuffix ends the legend of the rate in the short window.
 const outageSuffix = " (" + string(outageWindow) + ")"
@@ -36,6 +43,8 @@ func (b *board) errorRateChart(title, description string, baseline *collectors.B
 	duringIncident := calls.And(b.duringIncident(baseline, subject...), subject...)
 	rate := failed(smoothing).Per(calls.Where(">=", minTrendCalls).Or(duringIncident))
 	outage := failed(outageWindow).Div(all(outageWindow).Where(">=", minTrendCalls)).Where(">", outageRate)
+	// The dot needs no minimum of calls, so a single failure could put it at 100%.
+	newest := failed(smoothing).Per(calls).And(failed(promql.Range).Where(">", severalFailures))
 	outageNote := fmt.Sprintf(" Orange points show the rate over only %s, where that exceeds %v%%.", outageWindow, 100*outageRate)
 
 	p := b.trend(title, description+trailingNote+minSampleNote(minTrendCalls, k)+anySampleNote+outageNote+markerNote).set(unit(unitShare))
@@ -46,11 +55,11 @@ func (b *board) errorRateChart(title, description string, baseline *collectors.B
 		p.series(usualLine+", "+legendOf(subject...), b.usualOver(baseline, smoothing, subject...), color(positive), dashes(), notInLegend())
 	}
 	return p.series(legendOf(by...), rate).
-		latest(latestPoint+", "+legendOf(by...), failed(smoothing).Per(calls), notInLegend()).
+		latest(latestPoint+", "+legendOf(by...), newest, notInLegend()).
 		series(legendOf(by...)+outageSuffix, outage, color(negative), notInLegend(),
 			custom("drawStyle", common.GraphDrawStylePoints), custom("pointSize", 4)).
 		withRankedLegend("Max", "max").
-		withApplicableThresholds(k, baseline)
+		withApplicableThresholds(k, baseline).softAxis(0, errorAxisMax)
 }
 
 // errorsChart charts the failed LLM calls by error type.
@@ -103,5 +112,6 @@ func (b *board) monthCostChart() *panel {
 		series("spent, {{budget}}", spent.OrIgnoring(rules.BudgetName, total)).
 		series("{{line}}, {{budget}}", planned.Max(line, rules.BudgetName), dashedIn(negative)...).
 		override("byRegexp", "/^("+latestStep+")?forecast,/", color(second)).
+		chart(func(c *timeseries.FieldConfig) { c.LineInterpolation = new(common.LineInterpolationStepAfter) }). // a running total
 		set(unit(unitPlain)).chart(withoutFill).watchedBy("BotBudgetRunningOut", "BotBudgetExceeded").noValue(noCost)
 }

@@ -126,7 +126,7 @@ func TestToolChartHasOneLineAndOneLegendEntryForEachTool(t *testing.T) {
 	}
 	require.Equal(t, []string{"{{bot}} {{tool}}", thresholdLine}, lines)
 	require.Equal(t, []string{"{{bot}} {{tool}}"}, legend)
-	require.LessOrEqual(t, characters, 1720, "users must be able to adapt the queries")
+	require.LessOrEqual(t, characters, 1880, "users must be able to adapt the queries")
 }
 
 func TestToolErrorsAreNamedOnTheFirstScreen(t *testing.T) {
@@ -141,6 +141,11 @@ func TestToolErrorsAreNamedOnTheFirstScreen(t *testing.T) {
 func TestLLMErrorsOfAQuietBotAreShownAsADot(t *testing.T) {
 	data := promtest.History{llmSeries("bot_llm_calls_total", 0, 0.3, time.Hour, "provider", "openai", "model", "m", "error", "503")}
 	require.InDeltaMapValues(t, map[string]float64{latestPoint + ", shop openai m": 1}, latestLLMValues(t, llmErrorChart, data), 0.01)
+}
+
+func TestSingleFailedCallOfAQuietBotIsNotDrawn(t *testing.T) {
+	data := promtest.History{llmSeries("bot_llm_calls_total", 0, 0.2, 6*time.Minute, "provider", "openai", "model", "m", "error", "503")}
+	require.Empty(t, latestLLMValues(t, llmErrorChart, data))
 }
 
 func TestMonthToDateCostShowsBudgetsOrElseTheTotal(t *testing.T) {

@@ -30,7 +30,7 @@ func messagesBoard(b *board) {
 		b.multiStat("Messages per user", "Average number of messages that a user sends.\n\n"+
 			"- **Per day**: covers the days that ended in the selected time range.\n"+
 			"- **Per chat**: covers the chats that closed in the selected time range.\n"+
-			"- **Per user**: covers the last 1, 7 or 30 days (see \"User window\").",
+			"- **Per user**: covers the last 1, 7 or 30 days (see \"User window\"), if Prometheus has data for all of them.",
 			collectors.MessagesPerUserPerDay, collectors.MessagesPerChat).
 			instant("messages per user"+userWindowSuffix, b.perUser(collectors.UserMessageCount), decimals(1)).noValue(noMessage),
 	)
@@ -53,9 +53,11 @@ func messagesBoard(b *board) {
 	)
 }
 
-// perUser returns the count k divided by the number of unique users, both over the rolling window.
+// perUser returns the count k divided by the number of unique users, both over the rolling window. It has no result unless
+// Prometheus has samples from the start of that window, because the exporter counts the users of the whole window regardless.
 func (b *board) perUser(k collectors.KPI) promql.Expr {
-	return b.scope.KPI(k, userWindow, "").Per(b.total(collectors.UniqueUsers))
+	atStart := b.scope.Series(k.Numerator.Series[0]).Ago(userWindow).EachOver("last_over_time", recentWindow)
+	return b.scope.KPI(k, userWindow, "").Per(b.total(collectors.UniqueUsers)).AndAny(atStart)
 }
 
 // integerBucketName names a histogram bucket by the integers that it contains, such as "3–5" or

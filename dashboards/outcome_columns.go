@@ -1,6 +1,12 @@
 package dashboards
 
-import "github.com/bot-exporter/bot-exporter/collectors"
+import (
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+)
 
 // outcomeCounts counts closed chats from a metric that has the label "outcome".
 type outcomeCounts struct{ all collectors.Count }
@@ -25,6 +31,25 @@ func (c outcomeCounts) contained() collectors.Count {
 const outcomeRatesNote = "- **Escalation rate**: percentage of engaged chats that were escalated, including ticket requests.\n" +
 	"- **Abandonment rate**: percentage of engaged chats in which the bot did not answer or did not understand the last user " +
 	"message.\n"
+
+// incomplete is the word that marks the rates of outcomes in a short time range.
+const incomplete = "incomplete"
+
+// incompleteOutcomes returns 1 if a metric of closed chats exists and the time range is shorter than a day. It also explains
+// that case in the panel's description.
+func (p *panel) incompleteOutcomes(closed *metric.Def) promql.Expr {
+	*p.Description += "\n\nIn a time range of less than a day, outcomes are marked as incomplete. A chat is counted when it closes, " +
+		"and without chat.ended events, escalated chats close hours later than others."
+	return p.board.of(closed).Each().Aggregate("group").InRangesUpTo(day - time.Hour) // "Yesterday" is a second short of a day
+}
+
+// incompleteColumn adds a column that appears only in a short time range. Call it after a column that has
+// every row, because Grafana's merge copies its value only to the rows that exist by then.
+func (p *panel) incompleteColumn(closed *metric.Def) *panel {
+	mark := metric.Label{Name: "outcomes"} // Grafana keeps the value column of an empty result, but not its labels
+	p.hiddenQuery(incomplete, p.incompleteOutcomes(closed).WithLabel(mark, incomplete))
+	return p.labelColumn("Outcomes", mark, cellWidth(92))
+}
 
 // outcomesChart charts the number of chats with each outcome. Unlike rates, the counts show the start
 // of a problem even if there are only a few chats a day.

@@ -53,3 +53,12 @@ func TestOverviewComparesWithLastWeekByDefault(t *testing.T) {
 	compare := variables[slices.IndexFunc(variables, func(v dashboard.VariableModel) bool { return v.Name == "compare" })]
 	assert.Equal(t, option("1w earlier", "1w"), offsetFor(t, day, *compare.Current.Value.String, *compare.Current.Text.String))
 }
+
+func TestOverviewCountsUsersOverItsDefaultTimeRange(t *testing.T) {
+	all := allDashboards(t)
+	overview := all[slices.IndexFunc(all, func(d Dashboard) bool { return d.UID == overviewUID })].Classic
+	variables := overview.Templating.List
+	window := variables[slices.IndexFunc(variables, func(v dashboard.VariableModel) bool { return v.Name == "window" })]
+	assert.Equal(t, "now-24h", overview.Time.From)
+	assert.Equal(t, "1d", *window.Current.Value.String)
+}

@@ -127,12 +127,11 @@ func (b *board) bars(title, description string) *panel {
 		Stacking(common.NewStackingConfigBuilder().Mode(common.StackingModeNormal).Group("A")))
 }
 
-// lines creates a line chart, which shows when a change began. The line stays level
-// during each step. A slope would make a change appear to begin before it did.
+// lines creates a line chart that draws each value level across the step that it covers.
 func (b *board) lines(title, description string) *panel {
 	const minStep = "10m" // ratios over shorter steps are too noisy
 	return b.overTime(title, description, timeseries.NewPanelBuilder().MaxDataPoints(maxPoints).Interval(minStep).
-		DrawStyle(common.GraphDrawStyleLine).LineInterpolation(common.LineInterpolationStepAfter).FillOpacity(8).LineWidth(2).
+		DrawStyle(common.GraphDrawStyleLine).LineInterpolation(common.LineInterpolationStepBefore).FillOpacity(8).LineWidth(2).
 		ShowPoints(common.VisibilityModeAlways).PointSize(4)).withTrailingSteps()
 }
 
@@ -145,8 +144,8 @@ const (
 // sampleChart creates a chart for raw samples, or for the worst sample in each step.
 func (b *board) sampleChart(title, description string) *panel {
 	return b.overTime(title, description, timeseries.NewPanelBuilder().MaxDataPoints(maxSamples).Interval(minSampleStep).
-		DrawStyle(common.GraphDrawStyleLine).LineInterpolation(common.LineInterpolationStepAfter).FillOpacity(0).LineWidth(1), shades(primary)).
-		withTrailingSteps()
+		DrawStyle(common.GraphDrawStyleLine).LineInterpolation(common.LineInterpolationStepBefore).FillOpacity(0).LineWidth(1),
+		shades(primary)).withTrailingSteps()
 }
 
 // stateTimeline creates a timeline of yes/no states with one row per series.
@@ -176,6 +175,14 @@ func (p *panel) chart(change func(*timeseries.FieldConfig)) *panel {
 		p.err = errors.New("BUG: not a chart")
 	}
 	return p
+}
+
+// softAxis makes a chart's axis cover at least the given range.
+func (p *panel) softAxis(from, to float64) *panel {
+	return p.chart(func(c *timeseries.FieldConfig) {
+		c.AxisSoftMin = &from
+		c.AxisSoftMax = &to
+	})
 }
 
 // limitLine draws a horizontal line at the critical threshold.

@@ -42,8 +42,12 @@ func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheu
 func TestQueriesAreShort(t *testing.T) {
 	const perSenderFilter = 130 // a filter selects the bots that send or lack the events for a KPI
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
-		if strings.Contains(where, "/Firing alerts/") { // most of this query finds the time range of each link
-			require.LessOrEqual(t, len(q.Expr), 1300+350*strings.Count(q.Expr, "Likely cause"), where)
+		if strings.Contains(where, "/Firing alerts/") { // most of this query finds the likely cause, and the time range of each link
+			require.LessOrEqual(t, len(q.Expr), 1620, where)
+			return
+		}
+		if *q.LegendFormat == "above usual" { // this query has three counters in two periods, and looks for an incident
+			require.LessOrEqual(t, len(q.Expr), 1300, where)
 			return
 		}
 		if strings.Contains(where, "/Alert history") { // these queries also build their links
@@ -62,7 +66,8 @@ func TestQueriesAreShort(t *testing.T) {
 			require.LessOrEqual(t, len(q.Expr), 1000+perSenderFilter*strings.Count(q.Expr, "proactive"), where)
 			return
 		}
-		if *q.LegendFormat == topLegend || strings.Contains(q.Expr, ":$__interval]") && *q.Instant { // these have three or more counters
+		isErrorDot := strings.HasPrefix(*q.LegendFormat, latestPoint+", {{bot}}")
+		if *q.LegendFormat == topLegend || isErrorDot || strings.Contains(q.Expr, ":$__interval]") && *q.Instant { // these have three or more counters
 			require.LessOrEqual(t, len(q.Expr), 700, where)
 			return
 		}

@@ -29,6 +29,15 @@ func qualityBoard(b *board) {
 		key("Guardrail", collectors.Guardrail, append(freeFormColumn(), minWidth(120))...).
 		key("Applied to", side, filterable(), mapped(valueMapping("input", "User input", "output", "LLM output")), cellWidth(130))
 
+	resolution := b.multiStat("Resolution and containment", "If the containment rate is much higher than the verified resolution rate, "+
+		"many users may be leaving without a solution.\n\n"+
+		"- **Verified resolution rate**: percentage of evaluated chats in which the evaluator confirmed that the user's issue "+
+		"was resolved.\n"+
+		"- **Containment rate**: percentage of chats that were neither escalated to a human agent nor abandoned. Chats with no "+
+		"user message are ignored unless they were escalated.",
+		settled, collectors.Containment)
+	resolution.instant("outcomes", resolution.incompleteOutcomes(collectors.ChatsOutcome), mapped(valueMapping("1", incomplete)))
+
 	b.statusLine()
 	b.line(chartHeight,
 		b.rateTrend(collectors.BlockedChecks, nil).noValue(noCheck),
@@ -40,13 +49,7 @@ func qualityBoard(b *board) {
 				faint()...).
 			set(unit(unitPlain), axisMax(1)).watchedBy("BotEvaluationScoreDropped").
 			noValue("Too few evaluation.given events with score"),
-		b.multiStat("Resolution and containment", "If the containment rate is much higher than the verified resolution rate, many "+
-			"users may be leaving without a solution.\n\n"+
-			"- **Verified resolution rate**: percentage of evaluated chats in which the evaluator confirmed that the user's issue "+
-			"was resolved.\n"+
-			"- **Containment rate**: percentage of chats that were neither escalated to a human agent nor abandoned. Chats with no "+
-			"user message are ignored unless they were escalated.",
-			settled, collectors.Containment).noValue(noEvaluation).withWidth(6),
+		resolution.noValue(noEvaluation).withWidth(6),
 	)
 	b.line(10,
 		b.table("Evaluations", "Number of times that each evaluator gave each label to a chat or response. The percentages add up to "+

@@ -83,6 +83,12 @@ func (b *board) incidentWindow() promql.Expr {
 	hours := age.Div(promql.Number(time.Hour.Seconds())).Func("clamp_min", 0.25)
 	hours = promql.Number(2).Power(hours.Func("log2").Func("floor")).Func("clamp_max", 24)
 
+	// A rarely called tool needs an hour, because its line would otherwise begin only with the incident.
+	calls := b.of(collectors.IncidentObservations).Like(collectors.BaselineKPI, "$"+rules.IncidentVariable).Not(alertTool, "").Each()
+	callsPerSecond := calls.Div(promql.Time().Sub(timestamps(collectors.IncidentStart)))
+	oneHour := callsPerSecond.Where("<", minTrendCalls/(15*time.Minute).Seconds()).Aggregate("group", collectors.BaselineKPI)
+	hours = hours.Or(oneHour).Max()
+
 	w := metric.Label{Name: "w"}
 	return hours.CountValues(w).ReplaceLabel(w, w, "([0-9]+)", "${1}h").ReplaceLabel(w, w, "0.25", "15m").ReplaceLabel(w, w, "0.5", "30m")
 }

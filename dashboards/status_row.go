@@ -26,7 +26,12 @@ func (b *board) statusLine() {
 	case healthUID:
 		b.line(threeAlerts, b.alertList(), age)
 	case overviewUID:
-		b.line(threeAlerts, b.alertCount().withWidth(4), b.alertList(), age.link("Exporter health", healthUID))
+		const countHeight = 2 // the two tiles share a column, which leaves room for the likely cause
+		list := b.alertList().withWidth(gridWidth - age.width)
+		b.place(list, 0, b.y, threeAlerts)
+		b.place(b.alertCount().withWidth(age.width), list.width, b.y, countHeight)
+		b.place(age.link("Exporter health", healthUID), list.width, b.y+countHeight, threeAlerts-countHeight)
+		b.y += threeAlerts
 	default:
 		b.line(twoAlerts, b.alertList(), age.link("Exporter health", healthUID))
 	}

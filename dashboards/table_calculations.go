@@ -29,9 +29,16 @@ func (p *panel) sumOrZero(name string, fields ...string) string {
 	return name
 }
 
-// clearNaN empties the cells in which a field is NaN, as Grafana's conversion to a number does.
-func (p *panel) clearNaN(field string) {
-	p.transform("convertFieldType", object{"conversions": []object{{"targetField": field, "destinationType": "number"}}})
+// clearNaN empties the cells in which the fields are NaN, as Grafana's conversion to a number does.
+func (p *panel) clearNaN(fields ...string) { p.convert("number", fields...) }
+
+// convert changes the type of fields to one of Grafana's types, such as "string".
+func (p *panel) convert(to string, fields ...string) *panel {
+	var conversions []object
+	for _, name := range fields {
+		conversions = append(conversions, object{"targetField": name, "destinationType": to})
+	}
+	return p.transform("convertFieldType", object{"conversions": conversions})
 }
 
 // keepRows keeps the rows in which a field passes one of Grafana's comparisons, such as "greater" or "equal".

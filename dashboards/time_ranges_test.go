@@ -67,5 +67,5 @@ func TestOnlyStatusPanelsIgnoreTheSelectedRange(t *testing.T) {
 			titles = append(titles, *p.Title)
 		}
 	}
-	assert.Equal(t, []string{"Alert count", "Firing alerts", "Data freshness", "Bots and channels in the last hours"}, titles)
+	assert.Equal(t, []string{"Firing alerts", "Alert count", "Data freshness", "Bots and channels in the last hours"}, titles)
 }

@@ -25,7 +25,7 @@ func topicsBoard(b *board) {
 	chats := outcomeCounts{collectors.ChatsWithTopic.Numerator}
 	ranking := b.topicTable(chats)
 
-	b.line(11, b.topicHandoverTrend(), ranking.noValue(none).withWidth(13))
+	b.line(11, b.topicHandoverTrend(), ranking.noValue(none).withWidth(16))
 	b.line(9,
 		b.bars("Topics over time", "Number of closed chats, by topic.").topSeries(collectors.TopicChats, collectors.Topic).noValue(none),
 		b.outcomesChart(chats, "topics").noValue(none),
@@ -51,6 +51,8 @@ func (b *board) topicHandoverTrend() *panel {
 type topicFields struct {
 	chats, engaged, escalated, abandoned string // counts of the row's topic
 	allContained, allLost                string // counts of all topics, in hundreds
+	aboveUsual                           string // see [board.topicsAboveUsual]
+	ranked                               string // positive for the topics that can be ranked
 }
 
 // queryTopics adds the queries that both tables of topics share.
@@ -67,39 +69,65 @@ func (p *panel) queryTopics(chats outcomeCounts) topicFields {
 	unengaged := ofTopic("unengaged", chats.with("unengaged"))
 	f.escalated = ofTopic("escalated", chats.with("escalated"))
 	f.abandoned = ofTopic("abandoned", chats.with("abandoned"))
+	f.aboveUsual = p.sumOrZero("rise", p.hiddenQuery("above usual", p.board.topicsAboveUsual(chats)))
 	// These results have no topic label and come last, so Grafana's merge adds them to every row.
 	f.allContained = ofAllTopics("contained", chats.contained())
 	f.allLost = ofAllTopics("not contained", chats.lost())
 	f.engaged = p.sumOrZero("engaged", contained, f.escalated, f.abandoned)
 	f.chats = p.sumOrZero("closed", f.engaged, unengaged)
+	f.ranked = p.sumOrZero("ranked", f.engaged, f.aboveUsual) // all chats of a broken topic may still be open
 	return f
 }
 
-// topicTable lists the topics with engaged chats, ordered by how much they lower the containment rate.
+// topicsAboveUsual returns by how many handovers and abandoned chats each topic exceeds its usual range, while the bot has a
+// problem. Unlike outcomes, handovers are counted at once. Comparing a topic with itself keeps a large or always difficult
+// topic from hiding the topic that broke.
+func (b *board) topicsAboveUsual(chats outcomeCounts) promql.Expr {
+	const hourlyWeek = week + ":1h"
+	failed := func(w promql.Window) promql.Expr {
+		abandoned := b.scope.Series(chats.with("abandoned").Series[0]).Increase(w)
+		return b.of(collectors.TopicHandovers).Increase(w).Or(abandoned)
+	}
+	started := b.of(collectors.ChatsStarted)
+	partOfWeek := started.In(promql.Range).Div(started.In(hourlyWeek))
+	usual := failed(hourlyWeek).Sum(collectors.Topic).MulCopying(nil, partOfWeek)
+	upperLimit := usual.Func("sqrt").Add(promql.Number(1)).Squared() // two standard deviations of a Poisson count above usual
+	// A sum, unlike a subtraction, keeps a new topic that has no usual count.
+	excess := failed(promql.Range).Or(promql.Number(-1).Mul(upperLimit)).Sum(collectors.Topic).Func("round").Where(">", 0)
+
+	incidents := b.of(collectors.IncidentStart).Each().Where(">", 0)
+	firing := b.firingAlerts().Is(alertModule, "handover", "chats").Each()
+	return excess.AndAny(incidents.Or(firing)).InRangesUpTo(6 * day)
+}
+
+// topicTable lists the topics that have just broken, and then the others by how much they lower the containment rate.
 func (b *board) topicTable(chats outcomeCounts) *panel {
-	const impact = "Containment lost"
+	const impact, aboveUsual = "Containment lost", "Above usual"
 	p := b.table("Topics, worst first", "Shows which topics to improve first. A closed chat counts as engaged if the user sent a "+
-		"message or the chat was escalated to a human agent. Topics without engaged chats have their own table. Escalated chats "+
-		"can close hours later than others.\n\n"+outcomeRatesNote+
+		"message or the chat was escalated to a human agent. Topics without engaged chats have their own table.\n\n"+
+		"- **"+aboveUsual+"**: number of handovers and abandoned chats beyond the topic's normal range in the last 7 days. It includes "+
+		"the handovers of open chats, and has values only during an incident, in time ranges of up to 6 days.\n"+outcomeRatesNote+
 		"- **"+impact+"**: by how many percentage points the containment rate of all topics would rise if this topic did as well as "+
 		"the average. It is negative for a topic that does better.").
-		key("Topic", collectors.Topic, append(freeFormColumn(), minWidth(140))...)
+		key("Topic", collectors.Topic, append(freeFormColumn(), minWidth(120))...)
 	f := p.queryTopics(chats)
-	p.keepRows(f.engaged, "greater", 0)
+	p.keepRows(f.ranked, "greater", 0)
 	escalationRate := p.calculate("escalated share", p.sumOrZero("escalated", f.escalated), "/", f.engaged)
 	abandonmentRate := p.calculate("abandoned share", p.sumOrZero("abandoned", f.abandoned), "/", f.engaged)
-	lostShare := p.calculate("lost share", escalationRate, "+", abandonmentRate)
+	p.clearNaN(escalationRate, abandonmentRate) // a row can have no engaged chats
 
 	allEngaged := p.sumOrZero("all engaged", f.allContained, f.allLost)
 	average := p.calculate("average lost share", p.sumOrZero("all lost", f.allLost), "/", allEngaged)
-	excess := p.calculate("above average", lostShare, "-", average)
-	weight := p.calculate("percentage of all engaged", f.engaged, "/", allEngaged)
-	points := p.calculate("points", excess, "*", weight)
+	expected := p.calculate("lost at the average", average, "*", f.engaged)
+	excess := p.calculate("above average", p.sumOrZero("lost", f.escalated, f.abandoned), "-", expected)
+	points := p.calculate("points", excess, "/", allEngaged)
 
-	return p.addColumn(f.chats, "Chats", bar(primary)).
+	return p.addColumn(f.aboveUsual, aboveUsual, []field{cellWidth(112), mapped(valueMapping("0", "–"))}).
+		addColumn(f.chats, "Chats", bar(primary)).
+		incompleteColumn(collectors.TopicChats).
 		addColumn(escalationRate, "Escalation rate", units[collectors.UnitRatio]).
 		addColumn(abandonmentRate, "Abandonment rate", units[collectors.UnitRatio]).
-		addColumn(points, impact, []field{unit(unitPoints), decimals(1)}).sortBy(impact)
+		addColumn(points, impact, []field{unit(unitPoints), decimals(1)}).sortBy(aboveUsual, impact)
 }
 
 // unengagedTopicTable lists the topics that topicTable cannot rank. Their rank would be NaN, with which Grafana cannot sort.
@@ -107,7 +135,8 @@ func (b *board) unengagedTopicTable(chats outcomeCounts) *panel {
 	p := b.table("Unengaged topics", "Topics in whose closed chats no user sent a message and no chat was escalated.").
 		key("Topic", collectors.Topic, freeFormColumn()...)
 	f := p.queryTopics(chats)
-	p.keepRows(f.engaged, "equal", 0)
+	p.keepRows(f.ranked, "equal", 0)
 	p.keepRows(f.chats, "greater", 0)
-	return p.addColumn(f.chats, "Chats", bar(primary)).sortBy("Chats").noValue("No topic has only unengaged chats")
+	return p.addColumn(f.chats, "Chats", bar(primary)).incompleteColumn(collectors.TopicChats).
+		sortBy("Chats").noValue("No topic has only unengaged chats")
 }

@@ -133,7 +133,11 @@ func (b *board) addUserWindowVariable() {
 	for _, w := range collectors.Window.Values {
 		windows = append(windows, option(w, w))
 	}
-	v := customVariable(variableName(userWindow), "User window", string(week), windows...)
+	selected := week
+	if b.UID == overviewUID {
+		selected = promql.For(day) // the tiles beside the users cover a day by default
+	}
+	v := customVariable(variableName(userWindow), "User window", string(selected), windows...)
 	b.addOptionalVariable(v, b.uses(v.Name))
 }
 

@@ -33,6 +33,7 @@ type scenario struct {
 	dense  bool          // whether to store one scrape per minute throughout
 	config string        // configuration file of bot-dashboards
 	alert  string        // name of an alert that must be firing at the end
+	cause  string        // what the command why finds for the first bot's handovers and fallbacks since its release
 	events int64         // maximum number of events; 0 for no limit
 	died   time.Duration // how long before the end the exporter died; 0 if it is still running
 }
@@ -46,7 +47,7 @@ type scenarioBot struct {
 	silent       time.Duration // how long before the end the bot stopped replying; 0 if it still replies
 	released     time.Duration // how long before the end a release doubled the bot's fallbacks; 0 for no release
 	understaffed time.Duration // how long before the end handovers and waits began to rise; 0 if they did not
-	handovers    float64       // share of chats with a handover after the release, instead of more fallbacks; 0 for no change
+	brokenTool   string        // the tool that the release broke, instead of doubling the fallbacks
 
 	// edit, if set, returns the events that replace a simulated event.
 	edit func(ago time.Duration, e event.Event) []event.Event
@@ -66,11 +67,14 @@ func scenarios() map[string]scenario {
 	understaffed := scenarioBot{name: "returns", chatsPerHour: 120, channel: "web", understaffed: 4 * time.Hour}
 	tenants := scenarioBot{name: "portal", chatsPerHour: 260, channel: "web", edit: brokenCustomer("monarch", 9*time.Hour)}
 	toolDown := scenarioBot{name: "helpdesk", chatsPerHour: 90, channel: "web", edit: toolOutage("returns", 3*time.Hour)}
-	badRelease := scenarioBot{name: "shop", chatsPerHour: 300, channel: "web", released: 3 * time.Hour, handovers: 0.3}
-	badRelease.edit = lowerRatings(badRelease.released)
+	badRelease := scenarioBot{ // the open incident of the demo
+		name: "bank", role: simulate.Bank, chatsPerHour: 160, channel: "web", released: 4 * time.Hour, brokenTool: "accounts", edit: inOneCurrency,
+	}
+	brokenTopic := scenarioBot{name: "shop", chatsPerHour: 90, channel: "web", released: time.Hour, brokenTool: "orders", edit: withoutChatEnded}
 	return map[string]scenario{
 		// The images in deploy/grafana/screenshots show bad-release (overview.png) and small-outage (alert.png).
-		"bad-release":     {bots: []scenarioBot{badRelease}, past: twoWeeks, alert: "BotHandoverRateHigh"},
+		"bad-release":     {bots: []scenarioBot{badRelease}, past: twoWeeks, alert: "BotHandoverRateHigh", cause: `tool "accounts"`},
+		"broken-topic":    {bots: []scenarioBot{brokenTopic}, past: twoWeeks, alert: "BotHandoverRateHigh"},
 		"tool-outage":     {bots: []scenarioBot{toolDown}, past: twoWeeks, alert: "BotToolErrorsHigh"},
 		"small-outage":    {bots: []scenarioBot{smallOutage, bank}, past: twoWeeks, alert: "BotModelErrorsHigh"},
 		"past-outage":     {bots: []scenarioBot{pastOutage, bank}, past: twoWeeks},
@@ -128,18 +132,20 @@ func providerOutage(since, until time.Duration) func(time.Duration, event.Event)
 	}
 }
 
-// lowerRatings returns an edit that takes a point from half of the CSAT ratings. It also reports all costs in one currency.
-func lowerRatings(since time.Duration) func(time.Duration, event.Event) []event.Event {
-	return func(ago time.Duration, e event.Event) []event.Event {
-		affected := ago <= since && xxhash.Sum64String(e.ID)%2 == 0
-		if affected && e.Kind == event.CSATSubmitted && e.Score > 1 {
-			e.Score--
-		}
-		if e.HasCost {
-			e.Currency = "USD"
-		}
-		return []event.Event{e}
+// inOneCurrency reports all costs in one currency.
+func inOneCurrency(_ time.Duration, e event.Event) []event.Event {
+	if e.HasCost {
+		e.Currency = "USD"
 	}
+	return []event.Event{e}
+}
+
+// withoutChatEnded leaves it to the idle timeouts to close chats.
+func withoutChatEnded(_ time.Duration, e event.Event) []event.Event {
+	if e.Kind == event.ChatEnded {
+		return nil
+	}
+	return []event.Event{e}
 }
 
 // toolOutage returns an edit that makes all calls to a tool fail.

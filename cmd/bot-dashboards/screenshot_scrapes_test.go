@@ -101,7 +101,23 @@ func (s scenario) writeScrapes(t testing.TB, data string) {
 		require.NoError(t, err)
 		require.NoError(t, blocks.Write(ctx, history))
 	}
+	s.addCause(own)
 	own.write(t, data)
+}
+
+// addCause adds the series in which the exporter would report the likely cause.
+func (s scenario) addCause(own seriesSet) {
+	if s.cause == "" {
+		return
+	}
+	bot := s.bots[0]
+	for _, kpi := range []string{"handover", "fallback"} {
+		series := labels.FromStrings(model.MetricNameLabel, self.IncidentCause.Name, "job", scenarioJob, "instance", scenarioInstance,
+			"bot", bot.name, "channel", bot.channel, self.CauseKPI.Name, kpi, self.Cause.Name, s.cause)
+		for at := scenarioEnd.Add(-bot.released); !at.After(scenarioEnd); at = at.Add(time.Minute) {
+			own.add(series, at, 1)
+		}
+	}
 }
 
 // botStream generates the events of one bot.
@@ -120,9 +136,7 @@ func newBotStream(b scenarioBot, start time.Time) *botStream {
 		Adjust: func(at time.Time, _, _ string, behavior *simulate.Behavior) {
 			behavior.ModelErrorShare = 0.008 // disables the simulator's twice-daily provider outage
 			released := b.released > 0 && scenarioEnd.Sub(at) <= b.released
-			if released && b.handovers > 0 {
-				behavior.HandoverShare = b.handovers
-			} else if released {
+			if released && b.brokenTool == "" {
 				behavior.FallbackShare *= 2
 			}
 			if b.understaffed > 0 && scenarioEnd.Sub(at) <= b.understaffed {
@@ -131,10 +145,15 @@ func newBotStream(b scenarioBot, start time.Time) *botStream {
 			}
 		},
 	}
+	if b.brokenTool != "" {
+		cfg.BadReleases = []simulate.BadRelease{
+			{Bot: b.name, Tool: b.brokenTool, At: scenarioEnd.Add(-b.released), Rollback: scenarioEnd.Add(oneDay)},
+		}
+	}
 	if b.silent > 0 {
 		cfg.Incidents = []simulate.Incident{{Kind: "silent-bot", Start: scenarioEnd.Add(-b.silent), Length: oneDay}}
 	}
-	s := &botStream{scenarioBot: b, sim: simulate.New(cfg)}
+	s := &botStream{scenarioBot: b, sim: simulate.New(cfg), announced: b.brokenTool != ""}
 	s.advance()
 	return s
 }

@@ -20,6 +20,11 @@ func TestTrailingWindowSuitsTheLinkedIncident(t *testing.T) {
 	boards, err := dashboards.All(dashboards.Defaults())
 	require.NoError(t, err)
 	linked := map[string]string{"bot": "shop", "incident": "handover"}
+	toolLink := map[string]string{"bot": "shop", "incident": "tool_errors"}
+	toolIncident := func(start, calls string) []string {
+		const subject = `{bot="shop",kpi="tool_errors",tool="search"} 0x119 `
+		return []string{"bot_incident_start_timestamp_seconds" + subject + start, "bot_incident_observations" + subject + calls}
+	}
 	// The series have a sample every 5 minutes, and the page is opened at 36000, which is 10 hours in.
 	for name, c := range map[string]struct {
 		series   []string
@@ -33,6 +38,9 @@ func TestTrailingWindowSuitsTheLinkedIncident(t *testing.T) {
 		"a recovery":                  {[]string{start + "1x120", recovery + "0x119 29100"}, linked, 13 * time.Hour, time.Hour},
 		"a brief incident last night": {[]string{start + "0x9 2400x4 0x105"}, linked, 12 * time.Hour, 30 * time.Minute},
 		"zoomed out":                  {[]string{start + "0x119 35700"}, linked, 7 * day, 2 * time.Hour},
+		"a busy tool":                 {toolIncident("35700", "8"), toolLink, 3 * time.Hour, 15 * time.Minute},
+		"a rarely called tool":        {toolIncident("35040", "8"), toolLink, 3 * time.Hour, time.Hour},
+		"a tool's slow incident":      {toolIncident("1", "8"), toolLink, 13 * time.Hour, 8 * time.Hour},
 		"a newer incident elsewhere": {[]string{
 			start + "1x120", `bot_incident_start_timestamp_seconds{bot="shop",kpi="csat"} 0x119 35700`,
 			`bot_incident_start_timestamp_seconds{bot="faq",kpi="handover"} 0x119 35700`,

@@ -16,7 +16,7 @@ import (
 // PromQL allows one offset per selector, so a window in the comparison period still ends at its
 // point. [Expr.LooksBack] tells a panel to draw such a series before its points.
 //
-// Line charts show when a change began, so they use [Expr.Trailing] and query the newest data separately.
+// A line would seem to drop in an incomplete step, so line charts use [Expr.Trailing] and query the newest data separately.
 
 // NextStep is the modifier that makes a window of one [Interval] start at the evaluation time.
 const NextStep = " offset -" + string(Interval)

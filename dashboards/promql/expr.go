@@ -259,6 +259,12 @@ func (e Expr) OrIgnoring(l metric.Label, o Expr) Expr {
 	return e.match("or ignoring ("+l.Name+")", o, precOr, nil)
 }
 
+// OrOn is like [Expr.Or], but matches series only on the given labels.
+func (e Expr) OrOn(o Expr, on ...metric.Label) Expr {
+	names := labelNames(on)
+	return e.match("or on ("+strings.Join(names, ", ")+")", o, precOr, names)
+}
+
 // Union joins one or more expressions with [Expr.Or].
 func Union(list ...Expr) Expr {
 	e := list[0]

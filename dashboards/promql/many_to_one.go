@@ -11,9 +11,6 @@ import (
 // series of e that differ from it only in l.
 func (e Expr) AddIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("+", l, o, precAdd) }
 
-// MulIgnoring returns e * o, and matches series like [Expr.AddIgnoring].
-func (e Expr) MulIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("*", l, o, precMul) }
-
 // AndIgnoring keeps the series of e that have a match in o, and matches series like [Expr.AddIgnoring].
 func (e Expr) AndIgnoring(l metric.Label, o Expr) Expr {
 	return e.match("and ignoring ("+l.Name+")", o, precAnd, o.labels)
