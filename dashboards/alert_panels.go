@@ -76,8 +76,11 @@ func (b *board) alertCount() *panel {
 		instant("{{"+severity.Name+"}}", alerts.Aggregate("count", severity).OrElse(promql.Number(0).Mul(rulesRun))).
 		override("byName", "critical", color(negative)).override("byName", "warning", color(warning)).
 		set(color(neutral), linked(linkTo("All alerts", "/alerting/list"))).
-		noValue("Alert rules are not loaded").large().atPresent()
-	options[stat.Options](p).ColorMode = common.BigValueColorModeBackgroundSolid
+		noValue("Alert rules are not loaded").atPresent()
+	o := options[stat.Options](p)
+	o.ColorMode = common.BigValueColorModeBackgroundSolid
+	o.Orientation = common.VizOrientationVertical // the tile has room for one line
+	o.Text.ValueSize = new(14.0)
 	return p
 }
 
@@ -181,10 +184,10 @@ func (b *board) alertList() *panel {
 		labelColumn("Alert", alertName, minWidth(220), linked(toDashboard)).
 		labelColumn("Bot", metric.Bot, minWidth(80)).
 		labelColumn("Channel", metric.Channel).
-		labelColumn("Segment", alertSegment, minWidth(108)).
-		labelColumn("Tool", alertTool, minWidth(108)).
+		labelColumn("Segment", alertSegment, minWidth(100)).
+		labelColumn("Tool", alertTool, minWidth(100)).
 		labelColumn("Likely cause", self.Cause, minWidth(296), mapped(regexMapping("(.+)", "Likely cause: $1"))).
-		labelColumn("Severity", severity, cellWidth(84), coloredText(), mapped(severityMapping)).
+		labelColumn("Severity", severity, cellWidth(80), coloredText(), mapped(severityMapping)).
 		addColumn(alertModule.Name, alertModule.Name, hide()).
 		addColumn(alertRule.Name, "Range", append(hide(), mapped(b.rangeMappings()...))).
 		addColumn(incidentView.Name, "Runbook", b.runbookCell())
@@ -238,7 +241,7 @@ func (b *board) runbookCell() []field {
 	}
 	link := linkTo("Open the runbook", strings.TrimSuffix(dir, "/")+"/${__data.fields.Alert}.md")
 	link.TargetBlank = new(true)
-	return []field{cellWidth(76), linked(link), mapped(anyTextAs("Runbook"))}
+	return []field{cellWidth(90), linked(link), mapped(anyTextAs("Runbook"))}
 }
 
 // alertHistory shows which alerts fired in the last week, how often and for how long. Simultaneous

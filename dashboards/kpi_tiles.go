@@ -67,7 +67,7 @@ func (b *board) kpi(k collectors.KPI) *panel {
 		return p.withCaption(comparedPeriod, smallSample)
 	}
 	p.instant(incomplete, p.incompleteOutcomes(collectors.ChatsOutcome))
-	p.override("byName", incomplete, mapped(numberAs("("+incomplete+")")))
+	p.override("byName", incomplete, mapped(numberAs("(now incomplete)")))
 	return p.withCaption(comparedPeriod, smallSample, incomplete)
 }
 

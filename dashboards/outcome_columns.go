@@ -43,12 +43,12 @@ func (p *panel) incompleteOutcomes(closed *metric.Def) promql.Expr {
 	return p.board.of(closed).Each().Aggregate("group").InRangesUpTo(day - time.Hour) // "Yesterday" is a second short of a day
 }
 
-// incompleteColumn adds a column that appears only in a short time range. Call it after a column that has
-// every row, because Grafana's merge copies its value only to the rows that exist by then.
+// incompleteColumn adds a column that appears only in a short time range. Call it after the column of
+// chats, because Grafana's merge copies its value only to the rows that exist by then.
 func (p *panel) incompleteColumn(closed *metric.Def) *panel {
 	mark := metric.Label{Name: "outcomes"} // Grafana keeps the value column of an empty result, but not its labels
 	p.hiddenQuery(incomplete, p.incompleteOutcomes(closed).WithLabel(mark, incomplete))
-	return p.labelColumn("Outcomes", mark, cellWidth(92))
+	return p.labelColumn("Outcomes", mark, cellWidth(90))
 }
 
 // outcomesChart charts the number of chats with each outcome. Unlike rates, the counts show the start

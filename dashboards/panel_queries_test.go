@@ -67,7 +67,8 @@ func TestQueriesAreShort(t *testing.T) {
 			return
 		}
 		isErrorDot := strings.HasPrefix(*q.LegendFormat, latestPoint+", {{bot}}")
-		if *q.LegendFormat == topLegend || isErrorDot || strings.Contains(q.Expr, ":$__interval]") && *q.Instant { // these have three or more counters
+		isSampledQuantile := strings.Contains(q.Expr, ":$__interval]") && *q.Instant
+		if *q.LegendFormat == topLegend || isErrorDot || isSampledQuantile { // these have three or more counters
 			require.LessOrEqual(t, len(q.Expr), 700, where)
 			return
 		}

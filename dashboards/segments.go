@@ -72,8 +72,8 @@ func (b *board) segmentTable(chats outcomeCounts) *panel {
 		key("Segment", segment, append(freeFormColumn(), linked(link))...)
 	// The cost is the first query, so that Grafana's merge adds the other values to the row of each currency.
 	cost := p.tableQuery("Cost", b.total(countAll(collectors.SegmentCost), segment, collectors.Currency))
-	p.column("Chats", b.total(count(chats.all), segment), cellWidth(64))
-	p.segmentRankColumn(chats).incompleteColumn(collectors.SegmentChats).
+	p.column("Chats", b.total(count(chats.all), segment), cellWidth(64)).incompleteColumn(collectors.SegmentChats)
+	p.segmentRankColumn(chats).
 		shareColumn("Escalation rate", chats.with("escalated"), chats.engaged()).
 		shareColumn("Abandonment rate", chats.with("abandoned"), chats.engaged())
 	votes := collectors.All(collectors.SegmentCSATVotes)

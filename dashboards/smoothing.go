@@ -86,7 +86,8 @@ func (b *board) incidentWindow() promql.Expr {
 	// A rarely called tool needs an hour, because its line would otherwise begin only with the incident.
 	calls := b.of(collectors.IncidentObservations).Like(collectors.BaselineKPI, "$"+rules.IncidentVariable).Not(alertTool, "").Each()
 	callsPerSecond := calls.Div(promql.Time().Sub(timestamps(collectors.IncidentStart)))
-	oneHour := callsPerSecond.Where("<", minTrendCalls/(15*time.Minute).Seconds()).Aggregate("group", collectors.BaselineKPI)
+	steadyLine := 2 * minTrendCalls / (15 * time.Minute).Seconds() // leaves a margin for chance
+	oneHour := callsPerSecond.Where("<", steadyLine).Aggregate("group", collectors.BaselineKPI)
 	hours = hours.Or(oneHour).Max()
 
 	w := metric.Label{Name: "w"}

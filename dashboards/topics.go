@@ -81,7 +81,7 @@ func (p *panel) queryTopics(chats outcomeCounts) topicFields {
 
 // topicsAboveUsual returns by how many handovers and abandoned chats each topic exceeds its usual range, while the bot has a
 // problem. Unlike outcomes, handovers are counted at once. Comparing a topic with itself keeps a large or always difficult
-// topic from hiding the topic that broke.
+// topic from hiding the topic that broke. It covers the trailing window, because the whole time range would dilute a new problem.
 func (b *board) topicsAboveUsual(chats outcomeCounts) promql.Expr {
 	const hourlyWeek = week + ":1h"
 	failed := func(w promql.Window) promql.Expr {
@@ -89,11 +89,11 @@ func (b *board) topicsAboveUsual(chats outcomeCounts) promql.Expr {
 		return b.of(collectors.TopicHandovers).Increase(w).Or(abandoned)
 	}
 	started := b.of(collectors.ChatsStarted)
-	partOfWeek := started.In(promql.Range).Div(started.In(hourlyWeek))
+	partOfWeek := started.In(smoothing).Div(started.In(hourlyWeek))
 	usual := failed(hourlyWeek).Sum(collectors.Topic).MulCopying(nil, partOfWeek)
 	upperLimit := usual.Func("sqrt").Add(promql.Number(1)).Squared() // two standard deviations of a Poisson count above usual
 	// A sum, unlike a subtraction, keeps a new topic that has no usual count.
-	excess := failed(promql.Range).Or(promql.Number(-1).Mul(upperLimit)).Sum(collectors.Topic).Func("round").Where(">", 0)
+	excess := failed(smoothing).Or(promql.Number(-1).Mul(upperLimit)).Sum(collectors.Topic).Func("round").Where(">", 0)
 
 	incidents := b.of(collectors.IncidentStart).Each().Where(">", 0)
 	firing := b.firingAlerts().Is(alertModule, "handover", "chats").Each()
@@ -105,8 +105,9 @@ func (b *board) topicTable(chats outcomeCounts) *panel {
 	const impact, aboveUsual = "Containment lost", "Above usual"
 	p := b.table("Topics, worst first", "Shows which topics to improve first. A closed chat counts as engaged if the user sent a "+
 		"message or the chat was escalated to a human agent. Topics without engaged chats have their own table.\n\n"+
-		"- **"+aboveUsual+"**: number of handovers and abandoned chats beyond the topic's normal range in the last 7 days. It includes "+
-		"the handovers of open chats, and has values only during an incident, in time ranges of up to 6 days.\n"+outcomeRatesNote+
+		"- **"+aboveUsual+"**: by how many the handovers and abandoned chats of the last $trailing exceed the topic's normal range, "+
+		"which comes from the last 7 days. It includes the handovers of open chats, and has values only during an incident, in time "+
+		"ranges of up to 6 days.\n"+outcomeRatesNote+
 		"- **"+impact+"**: by how many percentage points the containment rate of all topics would rise if this topic did as well as "+
 		"the average. It is negative for a topic that does better.").
 		key("Topic", collectors.Topic, append(freeFormColumn(), minWidth(120))...)
@@ -122,7 +123,7 @@ func (b *board) topicTable(chats outcomeCounts) *panel {
 	excess := p.calculate("above average", p.sumOrZero("lost", f.escalated, f.abandoned), "-", expected)
 	points := p.calculate("points", excess, "/", allEngaged)
 
-	return p.addColumn(f.aboveUsual, aboveUsual, []field{cellWidth(112), mapped(valueMapping("0", "–"))}).
+	return p.addColumn(f.aboveUsual, aboveUsual, []field{cellWidth(122), mapped(valueMapping("0", "–"))}).
 		addColumn(f.chats, "Chats", bar(primary)).
 		incompleteColumn(collectors.TopicChats).
 		addColumn(escalationRate, "Escalation rate", units[collectors.UnitRatio]).

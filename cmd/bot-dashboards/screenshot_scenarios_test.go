@@ -68,9 +68,12 @@ func scenarios() map[string]scenario {
 	tenants := scenarioBot{name: "portal", chatsPerHour: 260, channel: "web", edit: brokenCustomer("monarch", 9*time.Hour)}
 	toolDown := scenarioBot{name: "helpdesk", chatsPerHour: 90, channel: "web", edit: toolOutage("returns", 3*time.Hour)}
 	badRelease := scenarioBot{ // the open incident of the demo
-		name: "bank", role: simulate.Bank, chatsPerHour: 160, channel: "web", released: 4 * time.Hour, brokenTool: "accounts", edit: inOneCurrency,
+		name: "bank", role: simulate.Bank, chatsPerHour: 160, channel: "web", released: 4 * time.Hour,
+		brokenTool: "accounts", edit: inOneCurrency,
 	}
-	brokenTopic := scenarioBot{name: "shop", chatsPerHour: 90, channel: "web", released: time.Hour, brokenTool: "orders", edit: withoutChatEnded}
+	brokenTopic := scenarioBot{
+		name: "shop", chatsPerHour: 90, channel: "web", released: 2 * time.Hour, brokenTool: "orders", edit: withoutChatEnded,
+	}
 	return map[string]scenario{
 		// The images in deploy/grafana/screenshots show bad-release (overview.png) and small-outage (alert.png).
 		"bad-release":     {bots: []scenarioBot{badRelease}, past: twoWeeks, alert: "BotHandoverRateHigh", cause: `tool "accounts"`},

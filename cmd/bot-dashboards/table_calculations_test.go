@@ -37,9 +37,13 @@ func TestCalculatedTablesHandleMissingSeriesAndResets(t *testing.T) {
 			uid: "bot-topics", title: ranking, series: topics, selected: map[string]string{"topic": "fine"},
 			want: []string{"fine | – | 50 | incomplete | 0.0 % | 0.0 % | -20.0 pp"},
 		},
-		"no lost chats":      {uid: "bot-topics", title: ranking, series: topics[:1], want: []string{"fine | – | 50 | incomplete | 0.0 % | 0.0 % | 0.0 pp"}},
-		"no contained chats": {uid: "bot-topics", title: ranking, series: topics[1:2], want: []string{"reset | – | 30 | incomplete | 100.0 % | 0.0 % | 0.0 pp"}},
-		"unengaged topics":   {uid: "bot-topics", title: "Unengaged topics", series: topics, want: []string{"silent | 8 | incomplete"}},
+		"no lost chats": {
+			uid: "bot-topics", title: ranking, series: topics[:1], want: []string{"fine | – | 50 | incomplete | 0.0 % | 0.0 % | 0.0 pp"},
+		},
+		"no contained chats": {
+			uid: "bot-topics", title: ranking, series: topics[1:2], want: []string{"reset | – | 30 | incomplete | 100.0 % | 0.0 % | 0.0 pp"},
+		},
+		"unengaged topics": {uid: "bot-topics", title: "Unengaged topics", series: topics, want: []string{"silent | 8 | incomplete"}},
 		"tools": {
 			uid: "bot-llm", title: "Tools",
 			series: []string{

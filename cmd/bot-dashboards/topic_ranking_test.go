@@ -34,7 +34,7 @@ func TestBrokenTopicIsFirstDuringItsAlert(t *testing.T) {
 		"the bot sends chat.ended":       {small, counts{escalated: 6, handovers: 6}, incident, 4 * time.Hour, brokenFirst},
 		"users give up":                  {small, counts{abandoned: 5, escalated: 1, handovers: 1}, incident, 4 * time.Hour, brokenFirst},
 		"a new topic has no closed chat": {counts{}, counts{handovers: 6}, incident, 4 * time.Hour, brokenFirst},
-		"a threshold alert opens a day":  {small, counts{escalated: 1, handovers: 10}, thresholdAlert, oneDay, brokenFirst},
+		"a threshold alert opens a day":  {small, counts{escalated: 1, handovers: 6}, thresholdAlert, oneDay, brokenFirst},
 		"the incident has another cause": {small, small, incident, 4 * time.Hour, calm},
 		"there is no incident":           {small, counts{escalated: 1, handovers: 6}, "", 4 * time.Hour, calm},
 		"a week is selected":             {small, counts{escalated: 1, handovers: 60}, incident, week, calm},
@@ -60,7 +60,7 @@ func TestBrokenTopicIsFirstDuringItsAlert(t *testing.T) {
 				grow(c.signal, 0, 1)
 			}
 
-			v := dashboards.View{Range: c.length, End: time.Unix(0, 0).Add(8 * oneDay)}
+			v := dashboards.View{Range: c.length, Smoothing: time.Hour, End: time.Unix(0, 0).Add(8 * oneDay)}
 			topicsIn := func(title string) (topics []any) {
 				board, table := dashboardPanel(t, "bot-topics", title)
 				r := grafanatest.Renderer{T: t, Board: board}
