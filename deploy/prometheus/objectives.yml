@@ -1,5 +1,5 @@
 # Example objectives for all channels of one bot. Prometheus does not load this file by default.
-# Copy it, and change the bot and the numbers. To test your copy, run "promtool test rules objectives_test.yml".
+# Copy it, and change the bot and the numbers. To write unit tests for your copy, adapt objectives_test.yml.
 # The queries of other KPIs are in deploy/docs/reference/kpis.md.
 groups:
   - name: shop.objectives
