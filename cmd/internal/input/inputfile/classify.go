@@ -65,7 +65,11 @@ func (f *File) classify(ctx context.Context) error {
 		_, textErr := textinput.NewReader(bytes.NewReader(prefix))
 		f.binary = textErr != nil
 	}
-	if f.binary || !rows.IsTable(prefix) {
+	isTable := !f.binary && rows.IsTable(prefix)
+	if isTable || f.Kind == Traces {
+		f.warnOfUnusedMapping(prefix)
+	}
+	if !isTable {
 		return nil
 	}
 	if f.Kind != Traces {

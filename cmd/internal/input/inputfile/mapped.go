@@ -39,9 +39,18 @@ func (f *File) isMapped(ctx context.Context, prefix []byte) (mapped bool, err er
 		mapped, err = eventfile.YieldsEvent(io.TeeReader(io.LimitReader(f.unread, maxPipeLookahead), &consumed), decoder)
 		f.unread = bufio.NewReader(io.MultiReader(&consumed, f.unread))
 	}
-	if !mapped && err == nil && startsWithJSON.Match(prefix) {
-		f.std.Warn(fmt.Sprintf("reading %s without the mapping, which yields no valid event from it; if the file has your bots' own "+
-			"messages, run the check command with --mapping.file to see why", DisplayName(f.Name)))
-	}
 	return mapped, err
+}
+
+// warnOfUnusedMapping says why a chat log or a file of traces is read without the mapping, unless the user has asked for that.
+func (f *File) warnOfUnusedMapping(prefix []byte) {
+	if f.cfg.Mapping == nil || len(f.options.Columns) > 0 {
+		return
+	}
+	reason := "because it does not start with JSON; if the file has your bots' own messages, save them as JSON without other text"
+	if startsWithJSON.Match(prefix) {
+		reason = "which yields no valid event from it; if the file has your bots' own messages, " +
+			"run the check command with --mapping.file to see why"
+	}
+	f.std.Warn(fmt.Sprintf("reading %s without the mapping, %s", DisplayName(f.Name), reason))
 }

@@ -17,20 +17,26 @@ import (
 func TestMappingAppliesToAPossibleChatLogOnlyIfItYieldsAnEvent(t *testing.T) {
 	const row = `{"chat_id":"1","timestamp":"2026-03-09T10:00:00Z","question":"hi","answer":"hello"}` + "\n"
 	const quotedJSON = table + "1,2026-03-09T10:00:09Z,bot,\"see\n{\"\"a\"\": 1}\"\n"
+	const noEvent, notJSON = "which yields no valid event from it", "because it does not start with JSON"
 	own := `{"own":true,` + row[1:]
 	cfg := config.Defaults()
 	var err error
 	cfg.Mapping, err = mapping.Parse(`select(.own) | {type: "message.user", bot: "b", channel: "web", chat: .chat_id, user: "u"}`)
 	require.NoError(t, err)
 	for name, c := range map[string]struct {
-		content, column     string
-		testsMapping, warns bool
-		want                Kind
+		content, column string
+		testsMapping    bool
+		want            Kind
+		warning         string
 	}{
-		"JSON lines":            {content: row, want: ChatLog, warns: true},
-		"JSON array":            {content: "[" + row + "]", want: ChatLog, warns: true},
-		"CSV that quotes JSON":  {content: quotedJSON, testsMapping: true, want: ChatLog},
-		"traces":                {content: jsonSpans, want: Traces, warns: true},
+		"JSON lines":            {content: row, want: ChatLog, warning: noEvent},
+		"JSON array":            {content: "[" + row + "]", want: ChatLog, warning: noEvent},
+		"CSV that quotes JSON":  {content: quotedJSON, testsMapping: true, want: ChatLog, warning: notJSON},
+		"CSV":                   {content: table, want: ChatLog, warning: notJSON},
+		"array after a comment": {content: "// export\n[" + own + "]", want: ChatLog, warning: notJSON},
+		"CSV with named column": {content: table, column: "chat=chat_id", want: ChatLog},
+		"plain text":            {content: "hello\n", want: Events},
+		"traces":                {content: jsonSpans, want: Traces, warning: noEvent},
 		"own messages":          {content: own, want: Events},
 		"array of own messages": {content: "[" + own + "]", want: Events},
 		"late first event":      {content: strings.Repeat(row, 2000) + own, want: Events},
@@ -49,7 +55,9 @@ func TestMappingAppliesToAPossibleChatLogOnlyIfItYieldsAnEvent(t *testing.T) {
 				}
 				require.NoError(t, f.Open(t.Context()))
 				require.Equal(t, c.want, f.Kind)
-				require.Equal(t, c.warns, strings.Contains(stderr.String(), "without the mapping"), stderr.String())
+				_, warning, _ := strings.Cut(stderr.String(), "without the mapping, ")
+				reason, _, _ := strings.Cut(warning, ";")
+				require.Equal(t, c.warning, reason, stderr.String())
 				if c.want != ChatLog {
 					content, err := io.ReadAll(f.Content(t.Context()))
 					require.NoError(t, err)
