@@ -10,6 +10,10 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
 // wideEngine returns a server that exposes approximately the given number of series.
@@ -23,23 +27,32 @@ var formats = []struct{ name, accept string }{
 	{"protobuf", "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited;escaping=allow-utf-8"},
 }
 
+// BenchmarkScrape measures a scrape without a socket. Prometheus asks for gzip by default.
 func BenchmarkScrape(b *testing.B) {
 	for _, series := range []int{1_000, 10_000, 100_000} {
 		e := wideEngine(b, series)
 		for _, f := range formats {
-			b.Run(fmt.Sprintf("%d/%s", series, f.name), func(b *testing.B) {
-				r := httptest.NewRequest(http.MethodGet, "/metrics", nil)
-				r.Header.Set("Accept", f.accept)
-				first := httptest.NewRecorder()
-				e.handler.ServeHTTP(first, r)
-				b.ReportAllocs()
-				for b.Loop() {
-					e.handler.ServeHTTP(discard{}, r)
-				}
-				b.ReportMetric(float64(first.Body.Len()), "B-response")
-			})
+			name := fmt.Sprintf("%d/%s", series, f.name)
+			b.Run(name, func(b *testing.B) { benchmarkScrape(b, e.handler, f.accept, "") })
+			b.Run(name+"+gzip", func(b *testing.B) { benchmarkScrape(b, e.handler, f.accept, "gzip") })
 		}
 	}
+}
+
+func benchmarkScrape(b *testing.B, h http.Handler, accept, encoding string) {
+	r := httptest.NewRequest(http.MethodGet, "/metrics", nil)
+	r.Header.Set("Accept", accept)
+	r.Header.Set("Accept-Encoding", encoding)
+	first := httptest.NewRecorder()
+	h.ServeHTTP(first, r)
+	require.Equal(b, encoding, first.Header().Get("Content-Encoding"))
+	b.ReportAllocs()
+	start := watchdog.CPUTime()
+	for b.Loop() {
+		h.ServeHTTP(discard{}, r)
+	}
+	b.ReportMetric((watchdog.CPUTime()-start).Seconds()*1000/float64(b.N), "cpu-ms/op")
+	b.ReportMetric(float64(first.Body.Len()), "B-response")
 }
 
 // scrapeAtOnce runs eight concurrent scrapes in a mix of formats.
