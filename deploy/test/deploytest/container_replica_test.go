@@ -14,6 +14,20 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
+// composeCommands returns the indented commands that follow a text in the first comment of compose.yaml.
+func composeCommands(t *testing.T, text string) string {
+	t.Helper()
+	_, rest, found := strings.Cut(read(t, filepath.Join(deploy, "compose.yaml")), text)
+	require.True(t, found, "compose.yaml must contain %q", text)
+	block := regexp.MustCompile(`(?m)(^#   .*\n)+`).FindString(rest)
+	return strings.ReplaceAll(block, "#   ", "")
+}
+
+func TestComposeFileShowsHowToAddAndRemoveTheReplica(t *testing.T) {
+	require.Regexp(t, `(?s)^test -e dashboards.yml .*\ndocker compose restart prometheus\n$`, composeCommands(t, "To add the replica"))
+	require.Equal(t, "export COMPOSE_FILE=deploy/compose.yaml\ndocker compose stop replica\n", composeCommands(t, "To remove the replica"))
+}
+
 // The documented steps for adding a second replica with Compose must work, and so must removing it.
 // Both replicas must have the same metrics, and Prometheus must count them once.
 func TestContainerReplica(t *testing.T) {
@@ -72,7 +86,7 @@ func TestContainerReplica(t *testing.T) {
 	kpis("bot-exporter")
 	users(1)
 
-	paste(strings.Join(section(t, replicaGuide, "Add a replica with Docker Compose"), ""))
+	paste(composeCommands(t, "To add the replica"))
 	paste(soon + "docker compose restart prometheus")
 	send()
 	// A tick can arrive between the two scrapes.
@@ -82,7 +96,7 @@ func TestContainerReplica(t *testing.T) {
 	require.Equal(t, key.FindString(get("bot-exporter", "/-/digests")), key.FindString(get("replica", "/-/digests")), "both replicas must use the same pseudonymization key")
 	users(2)
 
-	paste(section(t, replicaGuide, "Remove a replica with Docker Compose")[0])
+	paste(composeCommands(t, "To remove the replica"))
 	send()
 	kpis("bot-exporter")
 	users(1)
