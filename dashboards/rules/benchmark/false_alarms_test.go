@@ -35,7 +35,7 @@ func TestRandomBotsRaiseAtMostOneFalseAlarmInThreeMonths(t *testing.T) {
 	const count = 40
 	newHealthyBot := func(number int) healthyBot { return newRandomBot(number, count) }
 	countFalseAlarms(t, count, newHealthyBot, func(n falseAlarms) {
-		publish(t, fmt.Sprintf("%.1f false alarms per bot in three months", n.learned+n.missing))
+		fmt.Printf("\n%.1f false alarms per bot in three months\n", n.learned+n.missing)
 		assert.LessOrEqual(t, n.learned, 1.0, "false alarms of the learned rules on KPIs per bot")
 		assert.LessOrEqual(t, n.learned+n.missing, 1.2, "false alarms of all learned rules per bot")
 	})
