@@ -208,18 +208,27 @@ receivers:
     #         {{- with .Annotations.dashboard_url }} · [Dashboard]({{ . }}){{ end }}
     #         {{- "\n\n" }}
     #       {{- end }}
+    #       {{- /* Teams rejects messages above 28 KB, so the length of $shown limits the list. Escaping needs the rest. */}}
+    #       {{- $shown := "" }}
+    #       {{- $omitted := false }}
     #       {{- $rule := stringSlice "baseline" "window" "severity" }}
     #       {{- range .Alerts.Resolved }}
     #         {{- $problem := print (.Labels.Remove $rule) }}
     #         {{- $over := true }}
     #         {{- range $.Alerts.Firing }}{{ if eq $problem (print (.Labels.Remove $rule)) }}{{ $over = false }}{{ end }}{{ end }}
-    #         {{- if $over }}{{ template "alert" . }}{{ end }}
+    #         {{- if and $over (lt (len $shown) 8000) }}
+    #           {{- $shown = print $shown .Annotations }}
+    #           {{- template "alert" . }}
+    #         {{- else if $over }}{{ $omitted = true }}{{ end }}
     #       {{- end }}
-    #       {{- range $i, $alert := .Alerts.Firing }}
-    #         {{- template "alert" $alert }}
-    #         {{- /* Teams rejects large messages. */}}
-    #         {{- if lt $i 20 }}{{ template "escape" .Annotations.description }}{{ "\n\n" }}{{ end }}
+    #       {{- range .Alerts.Firing }}
+    #         {{- if lt (len $shown) 16000 }}
+    #           {{- $shown = print $shown .Annotations }}
+    #           {{- template "alert" . }}
+    #           {{- template "escape" .Annotations.description }}{{ "\n\n" }}
+    #         {{- else }}{{ $omitted = true }}{{ end }}
     #       {{- end }}
+    #       {{- if $omitted }}More alerts do not fit in this message.{{ end }}
     # webhook_configs: &webhook   # sends the alerts as JSON to any HTTP endpoint
     #   - url: http://localhost:5001/alerts
     #     send_resolved: true
