@@ -16,6 +16,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"golang.org/x/text/encoding/unicode"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -72,7 +73,10 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 		b := newTab(b.ctx, t)
 		b.load(chromedp.Navigate(demo.URL() + "/report?bot=shop&channel=web"))
 		counted := eval[int](b, `+document.querySelector('th:has([href$="only_negative"]) + td').dataset.value`)
-		rows, err := csv.NewReader(strings.NewReader(b.download("only negative", ".csv"))).ReadAll()
+		utf16 := unicode.UTF16(unicode.LittleEndian, unicode.ExpectBOM).NewDecoder()
+		file := csv.NewReader(utf16.Reader(strings.NewReader(b.download("only negative", ".csv"))))
+		file.Comma = '\t'
+		rows, err := file.ReadAll()
 		require.NoError(t, err)
 		require.Positive(t, counted)
 		assert.Len(t, rows[1:], counted)
