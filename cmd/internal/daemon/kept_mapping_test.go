@@ -39,7 +39,7 @@ func TestEveryReaderUsesTheKeptMappingAndItsSubjects(t *testing.T) {
 			download := get(t, address+"/report?format=chats&from=1h&feedback=only_negative")
 			assert.Equal(t, c.chats, strings.Count(download, "chat-"), download)
 			assert.NotContains(t, get(t, address+"/metrics"), "bot_exporter_stream_advice{", "the team's stream needs no deny_delete")
-			assert.Regexp(t, `bot-exporter why [^<]* --storage.path=`, html.UnescapeString(get(t, address)))
+			assert.Regexp(t, `<code>\S+ why [^<]* --storage.path=`, html.UnescapeString(get(t, address)))
 		})
 	}
 }
