@@ -280,7 +280,9 @@ func TestBackfillDoesNotOverlapExistingSamples(t *testing.T) {
 		to := []string{"--to=blocks", "--output=" + data}
 		backfill(t, 0, "skipped the last 3 hours", left, append(to, "--only-missing")...)
 		waitForValue(t, p, messages, metricValue(totalLeft, "bot_messages_total"))
-		backfill(t, 0, "no samples to write", left, append(to, "--only-missing")...)
+		// Without an end, the command would write a further sample if the clock has passed a step in the meantime.
+		until := now.Add(-3*time.Hour - 5*time.Minute).Truncate(5 * time.Minute)
+		backfill(t, 0, "no samples to write", left, append(to, "--only-missing", "--until="+until.Format(time.RFC3339))...)
 		backfill(t, 1, "already has different samples", events, to...)
 	})
 }

@@ -150,7 +150,7 @@ func TestStoredMessagesGiveAMappedExporterItsHistory(t *testing.T) {
 	t.Run("the suggested commands work as printed", func(t *testing.T) {
 		_, status := d.Get("/")
 		_, page := d.Get("/report?" + period)
-		commands := regexp.MustCompile(`>bot-exporter ((?:check|report|chats|why) [^<]*)<`).FindAllStringSubmatch(status+page, -1)
+		commands := regexp.MustCompile(`>[^<\s]*bot-exporter\S* ((?:check|report|chats|why) [^<]*)<`).FindAllStringSubmatch(status+page, -1)
 		require.GreaterOrEqual(t, len(commands), 3)
 		t.Chdir(t.TempDir())
 		for _, command := range commands {

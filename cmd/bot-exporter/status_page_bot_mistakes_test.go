@@ -66,7 +66,7 @@ func TestStatusPageRevealsCommonMistakes(t *testing.T) {
 	require.Contains(t, page, "Events from bot old have timestamps about 3 days in the past, ")
 	require.Contains(t, page, "Events from bot ahead have timestamps about 2 hours in the future, ")
 
-	command := regexp.MustCompile(`<code>bot-exporter (check --nats.*?)</code>`).FindStringSubmatch(page)
+	command := regexp.MustCompile(`<code>\S*bot-exporter\S* (check --nats.*?)</code>`).FindStringSubmatch(page)
 	require.NotNil(t, command)
 	code, out, text := runProgram(t, "", strings.Fields(html.UnescapeString(command[1]))...)
 	require.Equal(t, 1, code, text)
