@@ -112,11 +112,11 @@ test-all:
 tools: $(addprefix $(TOOLS)/,$(TEST_TOOLS)) ## Build the external programs for the slow tests into .tools/bin
 
 # These packages contain the concurrent code: the engine, the web server, the NATS source, the receiver and the daemon.
-# The longest property test is skipped, because it takes ten times as long under the race detector and adds no coverage of concurrency.
+# The two longest tests are skipped, because they take ten times as long under the race detector and add no coverage of concurrency.
 .PHONY: race
 race: export SLOW_TESTS := 1
 race: ## Run the tests of concurrent code under the race detector (needs a C compiler)
-	CGO_ENABLED=1 $(GO) test -race -short -p 4 -vet=off -timeout 30m -skip '^TestSettingsChange$$' \
+	CGO_ENABLED=1 $(GO) test -race -short -p 4 -vet=off -timeout 30m -skip '^Test(SettingsChange$$|EveryLinkOfTheDemo)' \
 	  ./exporter/engine ./exporter/testutil/faulttest ./exporter/web/... ./exporter/jetstream/... ./exporter/receive ./exporter/receive/internal/publish \
 	  ./exporter/receive/internal/spanlog ./cmd/internal/cli ./cmd/internal/daemon ./cmd/internal/causes
 	CGO_ENABLED=1 $(GO) test -race -short -vet=off -timeout 30m ./cmd/bot-exporter ./exporter/storage \
