@@ -17,7 +17,7 @@ import (
 
 // maxAttempts is how many times in a row reading may fail without progress before Stream gives up.
 // Until the stream has been opened once, the lower limit maxInitialAttempts applies, because a
-// wrong address is then more likely than an outage.
+// wrong address or a limit of NATS is then more likely than an outage.
 const maxAttempts, maxInitialAttempts = 10, 2
 
 // StreamOptions control how Stream reads. All fields are optional.
@@ -88,7 +88,7 @@ func Stream(ctx context.Context, cfg config.Config, set *collectors.Set, source 
 			failures = 1
 		}
 		limit := maxAttempts
-		if s.result.Opened.IsZero() {
+		if !s.wasOpen {
 			limit = maxInitialAttempts
 		}
 		if failures >= limit {
@@ -112,6 +112,7 @@ type streamReader struct {
 	position stream.Position
 	result   StreamResult
 	traces   tracesummary.Board
+	wasOpen  bool   // the source has been opened at least once
 	last     uint64 // sequence number of the last message to read, in the stream or in the current segment
 	skipped  uint64 // how many sequence numbers before the position were not to be read
 	total    uint64 // how many sequence numbers are to be read
@@ -145,6 +146,7 @@ func (s *streamReader) readToEnd(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	s.wasOpen = true
 	if s.result.Opened.IsZero() {
 		if s.MaxMessages > 0 && info.Pending > s.MaxMessages {
 			return &TooLargeError{info.Pending}

@@ -92,6 +92,7 @@ func (s *streamReader) readSegment(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	s.wasOpen = true
 	if was := s.position.Created; !info.Created.Equal(was) {
 		return &stream.Mismatch{Field: "created", Want: was.UTC().Format(time.RFC3339Nano), Have: info.Created.UTC().Format(time.RFC3339Nano)}
 	}

@@ -25,6 +25,7 @@ type dailySource struct {
 	failAfter      uint64 // Next fails once at this position
 	recreated      bool
 	seekErr        error
+	openErr        error
 	calls          []string
 }
 
@@ -36,6 +37,9 @@ func (s *dailySource) Check(context.Context, stream.Position) (stream.Info, erro
 
 func (s *dailySource) Open(ctx context.Context, at stream.Position) (stream.Info, error) {
 	s.calls = append(s.calls, fmt.Sprintf("open %s@%d", at.Stream, at.Seq))
+	if s.openErr != nil {
+		return stream.Info{}, s.openErr
+	}
 	s.position = at.Seq
 	info, err := s.Check(ctx, at)
 	if s.recreated {
@@ -102,6 +106,10 @@ func TestReadOfRangesReportsFailures(t *testing.T) {
 		require.Equal(t, &stream.Mismatch{Field: "created", Want: "2026-03-02T09:00:00Z", Have: "2026-03-03T09:00:00Z"}, err)
 		_, err = (&dailySource{last: 9, seekErr: io.ErrClosedPipe}).read(t.Context(), o)
 		require.ErrorIs(t, err, io.ErrClosedPipe)
+		refusing := &dailySource{last: 9, openErr: io.ErrClosedPipe}
+		_, err = refusing.read(t.Context(), o)
+		require.ErrorIs(t, err, io.ErrClosedPipe)
+		require.Equal(t, []string{"open @1", "open @1", "close"}, refusing.calls)
 
 		ctx, cancel := context.WithCancelCause(t.Context())
 		cancel(io.ErrNoProgress)
