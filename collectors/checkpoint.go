@@ -185,6 +185,7 @@ func (s *Set) Reconfigure(cfg Config) *Set {
 	next.onFact = s.onFact
 	next.onLost = s.onLost
 	next.onReject = s.onReject
+	next.onStray = s.onStray
 	var saved []RawSection
 	for _, v := range s.smallSections() {
 		w := codec.NewWriter(nil)

@@ -32,6 +32,7 @@ type Set struct {
 	onLost       func()              // optional; see OnLost
 
 	onReject func(int64, *event.Event, *event.Reject) // optional; see OnReject
+	onStray  func(*event.Event)                       // optional; see OnStray
 }
 
 // Disposition describes how [Set.Apply] handled a message.
@@ -128,6 +129,9 @@ func (s *Set) Apply(stored int64, e *event.Event, reject *event.Reject) Disposit
 		return Rejected
 	case e.Stray:
 		s.stream.ignored.Inc(0, ignoredUnknownChat)
+		if s.onStray != nil {
+			s.onStray(e)
+		}
 		return Ignored
 	case e.IsTick() && e.Mapped:
 		s.stream.ignored.Inc(0, ignoredMapping)
@@ -232,6 +236,9 @@ func (s *Set) Provisional(f *session.Fact) (session.Chat, bool) { return s.sessi
 // OnReject registers f to be called with each rejected message. The event may be nil, and holds only
 // the fields that were read before the fault. f must not retain its arguments.
 func (s *Set) OnReject(f func(stored int64, e *event.Event, reject *event.Reject)) { s.onReject = f }
+
+// OnStray registers f to be called with each stray; see [event.Event.Stray]. f must not retain its argument.
+func (s *Set) OnStray(f func(*event.Event)) { s.onStray = f }
 
 // Clock returns the stream time, which is the latest time at which NATS stored an applied message,
 // in Unix nanoseconds. Unconfirmed jumps of the NATS clock are ignored. It is 0 before the first

@@ -63,6 +63,7 @@ func watchCutChats(r *Reader, cfg *session.Config, start time.Time, period timet
 			w.noteMissingOrigin(e)
 		}
 	})
+	r.set.OnStray(w.noteMissingOrigin)
 	r.onEvent = w.observe
 	r.onEnd = w.noteEnd
 }
