@@ -17,7 +17,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/throttle"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 	"github.com/bot-exporter/bot-exporter/exporter/web/reportpage"
@@ -90,26 +92,37 @@ func (c chatDownloads) Allow(r *http.Request) *reportpage.Error {
 }
 
 func (c chatDownloads) Since(ctx context.Context) (time.Time, error) {
+	extent, err := c.storedMessages(ctx)
+	return extent.From, err
+}
+
+// storedMessages returns the extent of the stream, or an error for the page.
+func (c chatDownloads) storedMessages(ctx context.Context) (stream.Extent, error) {
 	extent, err := c.extent(ctx)
 	switch {
 	case err != nil:
-		return time.Time{}, errors.Join(errStreamUnavailable, err)
+		return stream.Extent{}, errors.Join(errStreamUnavailable, err)
 	case extent.Messages == 0:
-		return time.Time{}, fmt.Errorf("%w: the stream is empty", report.ErrNoData)
+		return stream.Extent{}, fmt.Errorf("%w: the stream is empty", report.ErrNoData)
 	default:
-		return extent.From, nil
+		return extent, nil
 	}
 }
 
 func (c chatDownloads) Write(ctx context.Context, w io.Writer, of report.Pair, closed timetext.TimeRange,
 	s reportpage.ChatSelection) error {
-	since, err := c.Since(ctx)
+	extent, err := c.storedMessages(ctx)
 	if err != nil {
 		return err
 	}
 	cfg := c.engine.ConfiguredSettings().KPIs
 	table := chats.Table{Closed: closed, Of: s.ChatFilter, Zone: cfg.Session.Location, Excel: s.Excel}
-	rows, err := chats.ReadClosed(ctx, cfg, chats.Stream{Since: since, Read: c.read}, of, table)
+	source := chats.Stream{Since: extent.From, Read: c.read}
+	// A rating can come at any time. Looking for it is affordable within the default retention, unless the stream is too large.
+	if extent.To.Sub(closed.To) <= jetstream.EmbeddedMaxAge && extent.Messages <= c.maxMessages {
+		source.ReadsToEnd = true
+	}
+	rows, err := chats.ReadClosed(ctx, cfg, source, of, table)
 	var tooLarge *count.TooLargeError
 	switch {
 	case errors.Is(err, throttle.ErrMemory) || errors.As(err, &tooLarge):

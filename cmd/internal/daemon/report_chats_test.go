@@ -128,6 +128,39 @@ func TestDownloadHasTheChatsThatThePageCounts(t *testing.T) {
 	}
 }
 
+func TestDownloadHasALateRatingUnlessThePeriodIsOldOrTheStreamLarge(t *testing.T) {
+	var events strings.Builder
+	for _, e := range []struct {
+		daysAgo            int
+		chat, kind, fields string
+	}{
+		{40, "old", "message.user", ""},
+		{39, "silent", "chat.started", ""},
+		{20, "recent", "message.user", ""},
+		{19, "silent", "chat.started", ""},
+		{2, "old", "csat.submitted", `,"score":2`},
+		{1, "recent", "csat.submitted", `,"score":2`},
+	} {
+		events.WriteString(commandtest.EventLine(today.AddDate(0, 0, -e.daysAgo), "/test shop web "+e.chat, e.kind, e.fields))
+	}
+	d := parseDaemon(t, "--nats.url="+commandtest.ServeEvents(t, events.String()).URL(), "--storage.path="+t.TempDir())
+	eng, _ := d.newEngine(t)
+	downloads := chatDownloads{streamReader: d.newStreamReader(eng)}
+	ratingOf := func(daysAgo int) string {
+		var file strings.Builder
+		period := timetext.TimeRange{From: today.AddDate(0, 0, -daysAgo), To: today.AddDate(0, 0, 2-daysAgo)}
+		require.NoError(t, downloads.Write(t.Context(), &file, report.Pair{}, period, reportpage.ChatSelection{}))
+		rows, err := csv.NewReader(strings.NewReader(file.String())).ReadAll()
+		require.NoError(t, err)
+		require.Len(t, rows, 2)
+		return rows[1][slices.Index(rows[0], "csat")]
+	}
+	assert.Equal(t, "2", ratingOf(20))
+	assert.Empty(t, ratingOf(40))
+	downloads.maxMessages = 5
+	assert.Empty(t, ratingOf(20))
+}
+
 func TestPageSaysHowFarBackDownloadsReach(t *testing.T) {
 	server, day := ratedChats(t)
 	address, _ := parseDaemon(t, "--nats.url="+server, "--storage.path="+t.TempDir(), enableDownloads, onLoopback).start(t)

@@ -10,10 +10,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
-// Stream is a stream of which any time range can be read.
+// Stream is a stream of which any time range can be read. A range with a zero To has no end.
 type Stream struct {
 	Since time.Time // of the oldest message
 	Read  func(ctx context.Context, set *collectors.Set, span timetext.TimeRange) error
+
+	// ReadsToEnd includes the ratings that come later than the exporter remembers their chats.
+	ReadsToEnd bool
 }
 
 // lookbackGrowth is the factor by which ReadClosed reads further back if a chat may have begun earlier.
@@ -30,6 +33,9 @@ func ReadClosed(ctx context.Context, cfg collectors.Config, stream Stream, of re
 	c := &cfg.Session
 	span := table.Closed
 	span.To = span.To.Add(max(c.FeedbackWindow, c.RecontactWindow+c.MaxPast))
+	if stream.ReadsToEnd {
+		span.To = time.Time{}
+	}
 	longest := silenceAfter(c.LongestTimeout(), c)
 	for lookback := longest + longest/4; ; lookback *= lookbackGrowth {
 		span.From = table.Closed.From.Add(-lookback)
