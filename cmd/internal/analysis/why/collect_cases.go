@@ -38,8 +38,8 @@ type origin struct {
 	segment uint32
 	sources [2]uint32 // see sources.observe
 
-	firstTopic uint32 // 0 if the chat has no topic
-	hasRequest bool   // the chat has a handover request
+	route      *factorSet // see routeOf
+	hasRequest bool       // the chat has a handover request
 }
 
 // factorSet is shared by all cases that have the same attributes.
@@ -139,11 +139,7 @@ func (c *Cases) add(record *chats.Record, until time.Time) {
 	q := c.question
 	from := &origin{
 		ID: record.ID, User: record.User, bot: record.Values[0], segment: record.SegmentOfEvents,
-		sources: c.sources.observe(c.Reader, record), hasRequest: record.RequestedAt != 0,
-	}
-	isTopic := func(id uint32) bool { return c.Values[id].Dimension == chats.Topic }
-	if i := slices.IndexFunc(record.Values, isTopic); i >= 0 {
-		from.firstTopic = record.Values[i]
+		sources: c.sources.observe(c.Reader, record), route: c.routeOf(record), hasRequest: record.RequestedAt != 0,
 	}
 	if q.measure.PerChat.Denominator.OfEnd != nil {
 		from.segment = record.Segment

@@ -77,7 +77,7 @@ func TestEndedChatsAreFreed(t *testing.T) {
 	scenario.Apply(t, set, story.String())
 	require.Less(t, total-len(c.judged), 100, "chats that are still kept")
 	require.Len(t, c.judgedCases(math.MaxInt64), total)
-	require.Len(t, c.factorSets, 1)
+	require.Len(t, c.factorSets, 2, "all chats must share their factors and their route")
 	require.LessOrEqual(t, reflect.TypeFor[judgedCase]().Size(), uintptr(32))
 }
 

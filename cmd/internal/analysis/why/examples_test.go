@@ -57,6 +57,7 @@ func stepEvent(t *testing.T, step string) event.Event {
 		"accept":   {Kind: event.HandoverAccepted},
 		"csat":     {Kind: event.CSATSubmitted, Score: uint8(number(args[1])), Scale: 5},
 		"tool":     {Kind: event.ToolCalled, Tool: args[1], Error: args[2]},
+		"agent":    {Kind: event.AgentTriggered, Agent: event.Agent{ID: args[1], Kind: event.KindAgent}},
 		"llm":      {Kind: event.LLMCalled, Provider: "p", Model: args[1], Error: args[2]},
 		"cost":     {Kind: event.LLMCalled, Provider: "p", Model: "m", HasCost: true, Currency: args[1], Cost: amount},
 		"score":    {Kind: event.EvaluationGiven, Evaluator: args[1], HasGrade: true, Grade: amount},

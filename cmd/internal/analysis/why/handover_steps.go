@@ -1,6 +1,7 @@
 package why
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
@@ -9,9 +10,15 @@ import (
 // A handover step is the way to a human agent, such as an agent "handover", a tool "transfer_to_human" or a topic "talk_to_human".
 // Unhappy users take that way whatever has gone wrong, so more traffic there is a symptom. A step is a cause only if its own
 // failure rate rises.
+//
+// Some subjects, such as a fraud report, always need a human agent too. Such a subject is no step if most handovers happen without it.
 
-// minStepShare is the share of a step's chats that have a handover request. It allows for users who decline or leave.
-const minStepShare = 0.5
+const (
+	// minStepShare is the share of a step's chats that have a handover request. It allows for users who decline or leave.
+	minStepShare = 0.5
+	// minRouteLength is the number of agents or tools that chats need on average to tell a subject from a step.
+	minRouteLength = 0.5
+)
 
 // findHandoverSteps returns the IDs of the attributes that were handover steps in s.cases[:end].
 func (s *sample) findHandoverSteps(end int) (ids []int) {
@@ -32,31 +39,80 @@ func (s *sample) findHandoverSteps(end int) (ids []int) {
 		others := Share{Bad: all.Bad - own.Bad, All: all.All - own.All}
 		// If a bot hands over most of its chats, that says nothing about one attribute.
 		leadsToHuman := own.Percent() >= max(100*minStepShare, 2*others.Percent())
-		if !leadsToHuman {
-			continue
-		}
-		// Some topics, such as a fraud report, always need a human agent. Unlike a step, such a topic is what users come for, and
-		// most handovers happen without it.
-		isHardTopic := own.Bad < others.Bad && s.opensChats(uint32(n), end)
-		if !isHardTopic {
+		if leadsToHuman {
 			ids = append(ids, n)
 		}
 	}
-	return ids
+	subjects := slices.DeleteFunc(slices.Clone(ids), func(n int) bool { return !s.isSubject(n, end) })
+	return slices.DeleteFunc(ids, func(n int) bool {
+		// A bot can have a transfer tool or an agent for each team, which together are its way to a human agent.
+		handovers := 0
+		for _, other := range subjects {
+			dimension := s.values[other].Dimension
+			if other == n || dimension == s.values[n].Dimension && dimension != chats.Topic {
+				handovers += requests[other].Bad
+			}
+		}
+		return slices.Contains(subjects, n) && 2*handovers < all.Bad
+	})
 }
 
-// opensChats reports whether an attribute is the first topic in most of its chats in s.cases[from:].
-func (s *sample) opensChats(id uint32, from int) bool {
-	var first, all float64
-	for i := from; i < len(s.cases); i++ {
-		in := &s.cases[i]
-		if !slices.Contains(in.factors, id) {
-			continue
-		}
-		all++
-		if in.firstTopic == id {
-			first++
+// routeOf returns the topics, agents and tools of a chat before its handover, in the order in which they appeared.
+func (c *Cases) routeOf(chat *chats.Record) *factorSet {
+	route := make([]uint32, 0, 12)
+	for _, n := range chat.Values[:cmp.Or(chat.BeforeHandover, len(chat.Values))] {
+		v := c.Values[n]
+		if isOnRoute(v.Dimension) && v.Error == "" {
+			route = append(route, n)
 		}
 	}
-	return first > mostCases*all
+	return c.internFactors(route)
 }
+
+func isOnRoute(d chats.Dimension) bool {
+	return d == chats.Topic || d == chats.Agent || d == chats.Tool
+}
+
+// isSubject reports whether an attribute is what the users in s.cases[from:] came for. A subject takes the place of the topic, agent
+// or tool that other chats have, whereas a step follows it. Both can come after a greeting or a triage agent.
+func (s *sample) isSubject(n, from int) bool {
+	dimension := s.values[n].Dimension
+	var own, contained, handedOver meanCount
+	for i := from; i < len(s.cases); i++ {
+		in := &s.cases[i]
+		earlier := 0
+		for _, id := range in.route.factors {
+			if int(id) == n {
+				break
+			}
+			if s.values[id].Dimension == dimension {
+				earlier++
+			}
+		}
+		switch {
+		case slices.Contains(in.factors, uint32(n)):
+			own.add(earlier)
+		case in.hasRequest:
+			handedOver.add(earlier)
+		default:
+			contained.add(earlier)
+		}
+	}
+	usual := contained.mean()
+	if handedOver.cases > 0 { // A handover can cut a chat short.
+		usual = min(usual, handedOver.mean())
+	}
+	if dimension != chats.Topic && usual < minRouteLength {
+		return false
+	}
+	return own.mean() < usual-mostCases*min(usual, 1)
+}
+
+type meanCount struct{ sum, cases int }
+
+func (m *meanCount) add(count int) {
+	m.sum += count
+	m.cases++
+}
+
+func (m meanCount) mean() float64 { return float64(m.sum) / float64(max(m.cases, 1)) }

@@ -1,6 +1,7 @@
 package why
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -53,6 +54,37 @@ func TestTheWayToAHumanIsNoCause(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			cases, _ := explainExample(t, c.kpi+" --from=8"+usual+c.traffic)
+			assert.Equal(t, c.want, cases.Summarize("web", hour("8"), hour("10")).Name)
+		})
+	}
+}
+
+func TestSurgeOfAHardSubjectIsACause(t *testing.T) {
+	const usual = `
+0-10 600 ask USUAL reply
+0-10 60 ask USUAL reply handover
+0-8 16 ask HARD reply handover
+0-8 4 ask HARD reply
+8-10 48 ask HARD reply handover
+8-10 12 ask HARD reply
+`
+	for name, c := range map[string]struct{ usual, hard, more, want string }{
+		"a topic after a greeting":             {"ask:hello reply ask:orders", "ask:hello reply ask:fraud", "", `topic "fraud"`},
+		"a topic beside a request for a human": {"ask:orders", "ask:fraud", "0-10 100 ask:human reply handover", `topic "fraud"`},
+		"an agent":                             {"agent:orders", "agent:fraud", "", `agent "fraud"`},
+		"an agent after triage":                {"agent:triage agent:orders", "agent:triage agent:fraud", "", `agent "fraud"`},
+		"an agent before a step": {"agent:orders", "agent:fraud agent:desk",
+			"0-10 100 ask agent:orders agent:desk reply handover", `agent "fraud"`},
+		"a tool":                   {"tool:orders", "tool:block_card", "", `tool "block_card"`},
+		"a step after a greeting":  {"ask:hello reply ask:orders", "ask:hello reply ask:orders reply ask:human", "", ""},
+		"a step after an agent":    {"agent:orders", "agent:orders agent:desk", "", ""},
+		"a step after a tool":      {"tool:orders", "tool:orders tool:transfer", "", ""},
+		"a bot's only tool":        {"", "tool:transfer", "", ""},
+		"a transfer for each team": {"tool:orders", "tool:to_billing", "0-10 100 ask tool:to_sales reply handover", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			traffic := strings.NewReplacer("USUAL", c.usual, "HARD", c.hard).Replace(usual)
+			cases, _ := explainExample(t, "Chat handover rate --from=8"+traffic+c.more)
 			assert.Equal(t, c.want, cases.Summarize("web", hour("8"), hour("10")).Name)
 		})
 	}
