@@ -18,8 +18,21 @@ func (s *Sheet) CSV(w io.Writer) error { return s.writeCSV(w, s.oneBatch) }
 // CSV writes the report like [Sheet.CSV], with further rows for the periods, the breakdowns and the warnings.
 func (r *Report) CSV(w io.Writer) error { return r.writeCSV(w, r.exportedRows) }
 
-// PageCSV writes the same rows as [Report.CSV], but the page's numbers come first.
-func (r *Report) PageCSV(w io.Writer) error { return r.writeCSV(w, r.rowsInPageOrder) }
+// PageCSV writes the same values as [Report.CSV], but with the page's names, and the page's numbers come first.
+func (r *Report) PageCSV(w io.Writer) error {
+	return r.writeCSV(w, func(yield func([]Row) bool) {
+		for row := range eachRow(r.rowsInPageOrder) {
+			named := *row
+			named.Key = row.KPI
+			if strings.HasSuffix(row.Key, periodKeySuffix) {
+				named.Key += periodKeySuffix
+			}
+			if !yield([]Row{named}) {
+				return
+			}
+		}
+	})
+}
 
 func (s *Sheet) writeCSV(w io.Writer, batches iter.Seq[[]Row]) error {
 	out := csv.NewWriter(w)

@@ -2,7 +2,9 @@ package report
 
 import (
 	"context"
+	"encoding/csv"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -177,7 +179,7 @@ func TestRollingWindowOfADayIncludesItsFirstHour(t *testing.T) {
 	}
 }
 
-func TestPageCSVHasTheUsersOfThePeriodBeforeTheRollingWindows(t *testing.T) {
+func TestPageCSVStartsWithThePagesNumbersUnderThePagesNames(t *testing.T) {
 	acts := []act{{at: inDecember(1), user: "a"}, {at: inDecember(10.5), user: "b"}, {at: inDecember(18.5), user: "c"}}
 	o := Options{Period: PeriodOf(inDecember(10), inDecember(19), time.UTC)}
 	r, err := Make(t.Context(), sourceOfActs(time.UTC, acts, inDecember(21)), o.Charted())
@@ -186,7 +188,18 @@ func TestPageCSVHasTheUsersOfThePeriodBeforeTheRollingWindows(t *testing.T) {
 	ofPage := strings.Split(render(t, r.PageCSV), "\r\n")
 	require.Equal(t, "Users,Unique users (last 7d),count,1,", forScripts[2])
 	require.Equal(t, "Users,Unique users (in period),count,2,", ofPage[2])
-	shown := strings.Split(strings.TrimSpace(render(t, r.Sheet.CSV)), "\r\n")[1:]
-	require.Equal(t, shown, ofPage[2:2+len(shown)])
-	require.ElementsMatch(t, forScripts, ofPage)
+	require.Contains(t, forScripts, "Handover,Unanswered,ratio,,")
+	require.Contains(t, ofPage, "Handover,Missed handover rate,ratio,,")
+
+	withoutNames := func(write func(io.Writer) error) [][]string {
+		rows, err := csv.NewReader(strings.NewReader(render(t, write))).ReadAll()
+		require.NoError(t, err)
+		for i := range rows {
+			rows[i] = slices.Delete(rows[i], 1, 2)
+		}
+		return rows[1:]
+	}
+	shown := withoutNames(r.Sheet.CSV)
+	require.Equal(t, shown, withoutNames(r.PageCSV)[1:1+len(shown)])
+	require.ElementsMatch(t, withoutNames(r.CSV), withoutNames(r.PageCSV))
 }
