@@ -57,7 +57,7 @@ func (a *Answer) evidenceFor(c *Cause) string {
 	rate := a.Question.Describe(c.Percent(), countCases(c.All, "matching "+a.Question.Cases))
 	text := fmt.Sprintf("%s, compared with %.0f%% of all %s before.", rate, a.Before.Percent(), a.Question.Cases)
 	if c.ExpectedCases > 0 {
-		text += fmt.Sprintf(" The usual number of matches is %d.", c.ExpectedCases)
+		text += fmt.Sprintf(" The usual number of matching %s is %d.", a.Question.Cases, c.ExpectedCases)
 	}
 	return text
 }

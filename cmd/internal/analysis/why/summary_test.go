@@ -50,7 +50,8 @@ func TestEvidenceDoesNotCompareACauseWithItsOwnFailures(t *testing.T) {
 	const healthy = "Fallback rate --from=8\n0-10 300 ask reply\n"
 	for traffic, want := range map[string]string{
 		"8-10 60 version=2 ask fallback":   "100% of 60 matching bot messages were fallbacks, compared with 0% of all bot messages before.",
-		"7.8-10 66 version=2 ask fallback": "were fallbacks, compared with 2% of all bot messages before. The usual number of matches is 3.",
+		"7.8-10 66 version=2 ask fallback": "were fallbacks, compared with 2% of all bot messages before. " +
+			"The usual number of matching bot messages is 3.",
 	} {
 		cases, _ := explainExample(t, healthy+traffic)
 		assert.Contains(t, cases.Summarize("web", hour("8"), hour("10")).Evidence, want)
