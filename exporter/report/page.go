@@ -18,7 +18,7 @@ func (r *Report) Page(c htmlpage.Controls) (htmlpage.Parts, error) {
 	view := newForm(c, r.Period.requested)
 	view.Downloads = []htmlpage.Link{{Text: "CSV", URL: c.URL("page.csv")}, {Text: "JSON", URL: c.URL("json")}}
 	if r.hasDownloads() {
-		view.Downloads = append(view.Downloads, htmlpage.Link{Text: "chats", URL: r.chatsURL(c)})
+		view.Downloads = append(view.Downloads, htmlpage.Link{Text: "closed chats", URL: r.chatsURL(c)})
 	}
 	parts, err := r.page(view).Render()
 	parts.PeriodEnd = r.Period.requested.To

@@ -61,7 +61,7 @@ func ratedChats(t *testing.T) (server, day string) {
 }
 
 var (
-	linkToAllChats = regexp.MustCompile(`<a href="([^"]*)">Download chats</a>`)
+	linkToAllChats = regexp.MustCompile(`<a href="([^"]*)">Download closed chats</a>`)
 	linkToChats    = regexp.MustCompile(`<a href="(report[^"]*format=chats[^"]*)">([^<]+)</a></th>(.*)`)
 	firstCount     = regexp.MustCompile(`>(\d+)</td>`)
 )
@@ -164,6 +164,10 @@ func TestDownloadHasALateRatingUnlessThePeriodIsOldOrTheStreamLarge(t *testing.T
 func TestPageSaysHowFarBackDownloadsReach(t *testing.T) {
 	server, day := ratedChats(t)
 	address, _ := parseDaemon(t, "--nats.url="+server, "--storage.path="+t.TempDir(), enableDownloads, onLoopback).start(t)
+	complete := get(t, address+"/report?from="+day)
+	assert.Contains(t, complete, "so chats that began earlier are incomplete or missing")
+	assert.Contains(t, complete, "bot-exporter chats lists open chats too")
+
 	_, js := connect(t, server)
 	require.NoError(t, js.PurgeStream(cli.DefaultStream, &nats.StreamPurgeRequest{Keep: 3}))
 	since := today.AddDate(0, 0, -2).Format("2 January 2006") + ", 01:00"
