@@ -44,17 +44,27 @@ func (s *sample) findHandoverSteps(end int) (ids []int) {
 		}
 	}
 	subjects := slices.DeleteFunc(slices.Clone(ids), func(n int) bool { return !s.isSubject(n, end) })
-	return slices.DeleteFunc(ids, func(n int) bool {
-		// A bot can have a transfer tool or an agent for each team, which together are its way to a human agent.
-		handovers := 0
-		for _, other := range subjects {
-			dimension := s.values[other].Dimension
-			if other == n || dimension == s.values[n].Dimension && dimension != chats.Topic {
-				handovers += requests[other].Bad
-			}
+	for _, n := range subjects {
+		if handovers := s.handoversWithPeers(n, subjects, requests); 2*handovers < all.Bad {
+			ids = slices.DeleteFunc(ids, func(id int) bool { return id == n })
 		}
-		return slices.Contains(subjects, n) && 2*handovers < all.Bad
-	})
+	}
+	return ids
+}
+
+// handoversWithPeers returns the handovers of a subject. For an agent or a tool, it adds those of the others in the list, because a
+// bot can have one for each team, which together are its way to a human agent.
+func (s *sample) handoversWithPeers(n int, subjects []int, requests []Share) (handovers int) {
+	dimension := s.values[n].Dimension
+	if dimension == chats.Topic {
+		return requests[n].Bad
+	}
+	for _, other := range subjects {
+		if s.values[other].Dimension == dimension {
+			handovers += requests[other].Bad
+		}
+	}
+	return handovers
 }
 
 // routeOf returns the topics, agents and tools of a chat before its handover, in the order in which they appeared.
@@ -74,7 +84,8 @@ func isOnRoute(d chats.Dimension) bool {
 }
 
 // isSubject reports whether an attribute is what the users in s.cases[from:] came for. A subject takes the place of the topic, agent
-// or tool that other chats have, whereas a step follows it. Both can come after a greeting or a triage agent.
+// or tool that other chats have, whereas a step follows it. Both can come after a greeting or a triage agent, so isSubject compares
+// the number of its kind that precede the attribute with the number that other chats have.
 func (s *sample) isSubject(n, from int) bool {
 	dimension := s.values[n].Dimension
 	var own, contained, handedOver meanCount
@@ -105,7 +116,7 @@ func (s *sample) isSubject(n, from int) bool {
 	if dimension != chats.Topic && usual < minRouteLength {
 		return false
 	}
-	return own.mean() < usual-mostCases*min(usual, 1)
+	return own.mean() <= usual-mostCases*min(usual, 1)
 }
 
 type meanCount struct{ sum, cases int }

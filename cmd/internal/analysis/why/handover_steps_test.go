@@ -71,6 +71,7 @@ func TestSurgeOfAHardSubjectIsACause(t *testing.T) {
 	for name, c := range map[string]struct{ usual, hard, more, want string }{
 		"a topic after a greeting":             {"ask:hello reply ask:orders", "ask:hello reply ask:fraud", "", `topic "fraud"`},
 		"a topic beside a request for a human": {"ask:orders", "ask:fraud", "0-10 100 ask:human reply handover", `topic "fraud"`},
+		"a bot's only topic":                   {"", "ask:fraud", "", `topic "fraud"`},
 		"an agent":                             {"agent:orders", "agent:fraud", "", `agent "fraud"`},
 		"an agent after triage":                {"agent:triage agent:orders", "agent:triage agent:fraud", "", `agent "fraud"`},
 		"an agent before a step": {"agent:orders", "agent:fraud agent:desk",

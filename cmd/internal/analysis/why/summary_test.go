@@ -49,7 +49,7 @@ func TestSummaryNamesOnlyWhatIsSafeAndLikely(t *testing.T) {
 func TestEvidenceDoesNotCompareACauseWithItsOwnFailures(t *testing.T) {
 	const healthy = "Fallback rate --from=8\n0-10 300 ask reply\n"
 	for traffic, want := range map[string]string{
-		"8-10 60 version=2 ask fallback":   "100% of 60 matching bot messages were fallbacks, compared with 0% of all bot messages before.",
+		"8-10 60 version=2 ask fallback": "100% of 60 matching bot messages were fallbacks, compared with 0% of all bot messages before.",
 		"7.8-10 66 version=2 ask fallback": "were fallbacks, compared with 2% of all bot messages before. " +
 			"The usual number of matching bot messages is 3.",
 	} {
