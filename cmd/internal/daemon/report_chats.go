@@ -17,7 +17,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/throttle"
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
@@ -117,11 +116,8 @@ func (c chatDownloads) Write(ctx context.Context, w io.Writer, of report.Pair, c
 	}
 	cfg := c.engine.ConfiguredSettings().KPIs
 	table := chats.Table{Closed: closed, Of: s.ChatFilter, Zone: cfg.Session.Location, Excel: s.Excel}
-	source := chats.Stream{Since: extent.From, Read: c.read}
-	// A rating can come at any time. Looking for it is affordable within the default retention, unless the stream is too large.
-	if extent.To.Sub(closed.To) <= jetstream.EmbeddedMaxAge && extent.Messages <= c.maxMessages {
-		source.ReadsToEnd = true
-	}
+	// A rating can come at any time, so the download looks for it unless that could exceed the limit on messages.
+	source := chats.Stream{Since: extent.From, Read: c.read, ReadsToEnd: extent.Messages <= c.maxMessages}
 	rows, err := chats.ReadClosed(ctx, cfg, source, of, table)
 	var tooLarge *count.TooLargeError
 	switch {

@@ -128,7 +128,7 @@ func TestDownloadHasTheChatsThatThePageCounts(t *testing.T) {
 	}
 }
 
-func TestDownloadHasALateRatingUnlessThePeriodIsOldOrTheStreamLarge(t *testing.T) {
+func TestDownloadHasALateRatingUnlessTheStreamIsTooLarge(t *testing.T) {
 	var events strings.Builder
 	for _, e := range []struct {
 		daysAgo            int
@@ -156,7 +156,7 @@ func TestDownloadHasALateRatingUnlessThePeriodIsOldOrTheStreamLarge(t *testing.T
 		return rows[1][slices.Index(rows[0], "csat")]
 	}
 	assert.Equal(t, "2", ratingOf(20))
-	assert.Empty(t, ratingOf(40))
+	assert.Equal(t, "2", ratingOf(40))
 	downloads.maxMessages = 5
 	assert.Empty(t, ratingOf(20))
 }
