@@ -25,10 +25,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
-	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/enginetest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/web/statuspage"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -37,95 +38,6 @@ const (
 	timeout      = proctest.Timeout // upper bound for operations that should finish much sooner
 	pollInterval = 2 * time.Millisecond
 )
-
-// fakeSource is an in-memory stream source whose messages the test supplies.
-type fakeSource struct {
-	mu       sync.Mutex
-	messages []stream.Message
-	more     chan struct{}
-	batch    int
-	from     int   // index of the first message in the next batch
-	err      error // if set, returned by Open, Check and Next
-}
-
-func newStream(messages ...stream.Message) *fakeSource {
-	return &fakeSource{messages: messages, more: make(chan struct{}, 1), batch: 1000}
-}
-
-func (s *fakeSource) publish(m ...stream.Message) {
-	s.mu.Lock()
-	s.messages = append(s.messages, m...)
-	s.mu.Unlock()
-	s.wake()
-}
-
-func (s *fakeSource) fail(err error) {
-	s.mu.Lock()
-	s.err = err
-	s.mu.Unlock()
-	s.wake()
-}
-
-func (s *fakeSource) wake() {
-	select {
-	case s.more <- struct{}{}:
-	default:
-	}
-}
-
-func (s *fakeSource) info() stream.Info {
-	n := uint64(len(s.messages))
-	return stream.Info{Name: "TEST", Created: time.Unix(1_700_000_000, 0), First: 1, Last: n, Pending: n - uint64(s.from), Replicas: 1}
-}
-
-func (s *fakeSource) Open(context.Context, stream.Position) (stream.Info, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.info(), s.err
-}
-
-func (s *fakeSource) Check(ctx context.Context, at stream.Position) (stream.Info, error) {
-	return s.Open(ctx, at)
-}
-
-func (s *fakeSource) Peek(context.Context, stream.Position) (*stream.Message, stream.Info, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.from < len(s.messages) {
-		return &s.messages[s.from], s.info(), nil
-	}
-	return nil, s.info(), nil
-}
-
-func (s *fakeSource) Next(ctx context.Context) (stream.Batch, error) {
-	for {
-		s.mu.Lock()
-		next := s.messages[s.from:min(len(s.messages), s.from+s.batch)]
-		s.from += len(next)
-		left, err := uint64(len(s.messages)-s.from), s.err
-		s.mu.Unlock()
-		if err != nil || len(next) > 0 {
-			return stream.Batch{Messages: next, Pending: left}, err
-		}
-		select {
-		case <-ctx.Done():
-			return stream.Batch{}, ctx.Err()
-		case <-s.more:
-		}
-	}
-}
-
-func (s *fakeSource) Close() error { return nil }
-
-// nopStore is a store that persists nothing. If err is set, Save fails with it.
-type nopStore struct{ err error }
-
-func (n nopStore) Load() (*engine.Checkpoint, error) { return nil, engine.ErrNoCheckpoint }
-func (n nopStore) Save(*engine.Checkpoint) error     { return n.err }
-func (nopStore) Watermark() (stream.Position, error) { return stream.Position{}, nil }
-func (nopStore) SaveDay(history.File) error          { return nil }
-func (nopStore) SetWatermark(stream.Position) error  { return nil }
-func (nopStore) Close() error                        { return nil }
 
 // simulatedMessages returns n stream messages of simulated traffic.
 func simulatedMessages(n int) []stream.Message {
@@ -153,7 +65,7 @@ func messagesForSeries(series int) (list []stream.Message) {
 type testServer struct {
 	*engine.Engine
 	t          testing.TB
-	stream     *fakeSource
+	stream     *enginetest.Source
 	handler    http.Handler
 	url        string
 	log        *proctest.Output
@@ -172,7 +84,7 @@ func (r *testServer) Read(f func(*collectors.Set)) engine.Status {
 	return r.Engine.Read(f)
 }
 
-func run(t testing.TB, s *fakeSource, store engine.Store, change ...func(*config.Config)) *testServer {
+func run(t testing.TB, s *enginetest.Source, store engine.Store, change ...func(*config.Config)) *testServer {
 	t.Helper()
 	cfg := config.Defaults()
 	cfg.KeyID, cfg.CheckpointInterval, cfg.WatchInterval = "key", time.Hour, time.Hour
@@ -184,34 +96,36 @@ func run(t testing.TB, s *fakeSource, store engine.Store, change ...func(*config
 	log := slog.New(slog.NewTextHandler(r.log, nil))
 	r.Engine, err = engine.New(cfg, store, log)
 	require.NoError(t, err)
-	r.handler = Handler(r, Options{Log: log, Reload: func() (string, error) { return "", r.reload() }})
+	r.handler = Handler(r, Options{
+		Log: log, Reload: func() (string, error) { return "", r.reload() }, StatusPage: statuspage.New(r.Engine, statuspage.Options{}),
+	})
 	server := httptest.NewServer(r.handler)
 	r.url = server.URL
-	ctx, end := context.WithCancel(context.Background())
-	done := make(chan error, 1)
-	go func() { done <- r.Run(ctx, s) }()
+	enginetest.Run(t, r.Engine, s)
 	t.Cleanup(func() {
 		server.Close()
 		http.DefaultClient.CloseIdleConnections()
-		end()
-		<-done
 	})
-	r.waitUntilLive(uint64(len(s.messages)))
 	return r
 }
 
 // idleEngine returns an engine that has not been started.
 func idleEngine(t testing.TB) *engine.Engine {
 	t.Helper()
-	e, err := engine.New(config.Defaults(), nopStore{}, slog.New(slog.DiscardHandler))
+	e, err := engine.New(config.Defaults(), enginetest.Store{}, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	return e
+}
+
+// quietOptions returns the options of a handler that logs nothing, and whose status page is never requested.
+func quietOptions() Options {
+	return Options{Log: slog.New(slog.DiscardHandler), StatusPage: &statuspage.Page{}}
 }
 
 // busyServer returns a server that has applied enough events to populate every metric.
 func busyServer(t testing.TB) *testServer {
 	t.Helper()
-	return run(t, newStream(busyMessages()...), nopStore{})
+	return run(t, enginetest.NewSource(busyMessages()...), enginetest.Store{})
 }
 
 var busyMessages = sync.OnceValue(func() []stream.Message {
@@ -223,10 +137,7 @@ var busyMessages = sync.OnceValue(func() []stream.Message {
 
 func (r *testServer) waitUntilLive(seq uint64) {
 	r.t.Helper()
-	proctest.Until(r.t, "engine is live", func() bool {
-		s := r.Status()
-		return s.Phase == engine.PhaseLive && s.Position.Seq >= seq
-	}, r.log.String)
+	enginetest.WaitUntilLive(r.t, r.Engine, seq)
 }
 
 // extraGatherer returns a second source of KPI snapshots for the server's engine. It shares no

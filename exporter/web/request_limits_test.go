@@ -17,16 +17,17 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/enginetest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/web/statuspage"
 )
 
 // The test blocks the engine, so that requests pile up. Requests beyond an endpoint's concurrency
 // limit must be rejected immediately. Requests for the status page must not count toward the limit
 // for /metrics.
 func TestConcurrentRequestsAreLimitedPerEndpoint(t *testing.T) {
-	r := run(t, newStream(simulatedMessages(100)...), nopStore{})
+	r := run(t, enginetest.NewSource(simulatedMessages(100)...), enginetest.Store{})
 	get := func(path string) *httptest.ResponseRecorder {
 		w := httptest.NewRecorder()
 		r.handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, nil))
@@ -115,9 +116,9 @@ func TestServerDisconnectsSlowAndAbusiveClients(t *testing.T) {
 // The test sends 1,000 requests that succeed, are rejected or are aborted.
 func TestRequestsLeakNoResources(t *testing.T) {
 	testutil.Slow(t)
-	r := run(t, newStream(simulatedMessages(100)...), nopStore{})
+	r := run(t, enginetest.NewSource(simulatedMessages(100)...), enginetest.Store{})
 	snapshots, counted := extraGatherer(r), &connLimiter{idle: map[net.Conn]time.Time{}}
-	metrics, kpis := newScrapeHandler(snapshots), newKPIHandler(snapshots, nil, "", (*report.Sheet).CSV)
+	metrics, kpis := newScrapeHandler(snapshots), newKPIHandler(snapshots, "", new(statuspage.Page).CSV)
 	server := httptest.NewUnstartedServer(nil)
 	server.Config = NewServer(http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
 		if q.URL.Path == "/metrics" {
@@ -173,7 +174,7 @@ func TestRequestsLeakNoResources(t *testing.T) {
 // Idle clients must neither exhaust the file descriptors nor lock out new clients.
 func TestOldestIdleConnectionIsClosedAtLimit(t *testing.T) {
 	server := httptest.NewUnstartedServer(nil)
-	server.Config = NewServer(run(t, newStream(simulatedMessages(100)...), nopStore{}).handler, slog.New(slog.DiscardHandler))
+	server.Config = NewServer(run(t, enginetest.NewSource(simulatedMessages(100)...), enginetest.Store{}).handler, slog.New(slog.DiscardHandler))
 	server.Start()
 	defer server.Close()
 	const more = 50

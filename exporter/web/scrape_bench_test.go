@@ -13,12 +13,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/enginetest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
 // wideEngine returns a server that exposes approximately the given number of series.
 func wideEngine(b *testing.B, series int) *testServer {
-	return run(b, newStream(messagesForSeries(series)...), nopStore{}, manyBots)
+	return run(b, enginetest.NewSource(messagesForSeries(series)...), enginetest.Store{}, manyBots)
 }
 
 var formats = []struct{ name, accept string }{

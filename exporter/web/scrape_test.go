@@ -29,6 +29,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/enginetest"
 )
 
 // Each snapshot reflects the state at the end of a batch, and is never older than the previous
@@ -47,9 +48,9 @@ func TestSnapshotsAreConsistentAndMonotonic(t *testing.T) {
 			all[i].Data = []byte("{")
 		}
 	}
-	b := newStream(all[:1001:1001]...)
-	b.batch = 7
-	r := run(t, b, nopStore{})
+	b := enginetest.NewSource(all[:1001:1001]...)
+	b.BatchSize = 7
+	r := run(t, b, enginetest.Store{})
 	var wg sync.WaitGroup
 	for range 3 {
 		wg.Go(func() {
@@ -73,7 +74,7 @@ func TestSnapshotsAreConsistentAndMonotonic(t *testing.T) {
 		})
 	}
 	for i := 1001; i < len(all); i += 7 {
-		b.publish(all[i:min(i+7, len(all))]...)
+		b.Publish(all[i:min(i+7, len(all))]...)
 	}
 	r.waitUntilLive(uint64(messages))
 	wg.Wait()
@@ -84,11 +85,11 @@ func TestSnapshotsAreConsistentAndMonotonic(t *testing.T) {
 // events are applied during the scrape.
 func TestProcessMetricsMatchKPISnapshot(t *testing.T) {
 	all := simulatedMessages(200)
-	b := newStream(all[:100]...)
-	r := run(t, b, nopStore{})
+	b := enginetest.NewSource(all[:100]...)
+	r := run(t, b, enginetest.Store{})
 	r.aroundRead = func() {
-		b.publish(all[len(b.messages)])
-		r.waitUntilLive(uint64(len(b.messages)))
+		b.Publish(all[len(b.Messages)])
+		r.waitUntilLive(uint64(len(b.Messages)))
 	}
 	page := r.metrics()
 	total := 0.0
@@ -109,7 +110,7 @@ func TestCollectorPanicReturns500WithoutDetails(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := run(t, newStream(simulatedMessages(2000)...), nopStore{})
+			r := run(t, enginetest.NewSource(simulatedMessages(2000)...), enginetest.Store{})
 			repair := broken(r)
 			requests := 3 * maxScrapes // more requests than slots, to detect leaked slots
 			if testing.Short() {
@@ -138,10 +139,10 @@ func TestCollectorPanicReturns500WithoutDetails(t *testing.T) {
 // Prometheus must first see a new counter at 0, so that rate() includes the counter's first
 // increase. Other clients, such as curl, see the real value immediately.
 func TestScraperSeesZeroFirst(t *testing.T) {
-	r := run(t, newStream(), nopStore{})
+	r := run(t, enginetest.NewSource(), enginetest.Store{})
 	header := []string{"X-Prometheus-Scrape-Timeout-Seconds", "10"}
 	r.get("/metrics", header...)
-	r.stream.publish(simulatedMessages(1)...)
+	r.stream.Publish(simulatedMessages(1)...)
 	r.waitUntilLive(1)
 	_, _, text := r.get("/metrics")
 	require.Regexp(t, `(?m)^bot_chats_started_total.* 1$`, text)
@@ -156,7 +157,7 @@ func TestScraperSeesZeroFirst(t *testing.T) {
 }
 
 func TestConcurrentScrapesShareSnapshot(t *testing.T) {
-	c := extraGatherer(run(t, newStream(simulatedMessages(100)...), nopStore{}))
+	c := extraGatherer(run(t, enginetest.NewSource(simulatedMessages(100)...), enginetest.Store{}))
 	asked := time.Now()
 	first := c.acquire(asked, 0)
 	require.NotZero(t, total(first.Families(), collectors.Events))
@@ -197,7 +198,7 @@ func TestSnapshotsInUseAreLimited(t *testing.T) {
 // A client that reads too slowly is disconnected when its KPI snapshot has to make room for a newer
 // one. The response is aborted so that it cannot be mistaken for a complete response.
 func TestSlowReaderIsDisconnected(t *testing.T) {
-	c := extraGatherer(run(t, newStream(messagesForSeries(100_000)...), nopStore{}, manyBots))
+	c := extraGatherer(run(t, enginetest.NewSource(messagesForSeries(100_000)...), enginetest.Store{}, manyBots))
 	server := httptest.NewServer(newScrapeHandler(c))
 	defer server.Close()
 	slow, err := net.Dial("tcp", server.Listener.Addr().String())
@@ -227,7 +228,7 @@ func (disconnectedWriter) Write([]byte) (int, error) { return 0, net.ErrClosed }
 // each client. They must not keep a copy of the whole response for each client.
 func TestScrapeMemoryIsBounded(t *testing.T) {
 	testutil.Slow(t)
-	e := run(t, newStream(messagesForSeries(100_000)...), nopStore{}, manyBots)
+	e := run(t, enginetest.NewSource(messagesForSeries(100_000)...), enginetest.Store{}, manyBots)
 	samples := e.Status().Samples
 	before := heap()
 	h := e.handler
@@ -315,7 +316,7 @@ func TestScrapersSeeZeroOnceAndNoDecrease(t *testing.T) {
 	const seed = 1
 	t.Logf("random seed: %d", seed)
 	random := rand.New(rand.NewPCG(seed, seed))
-	dir, s := t.TempDir(), newStream()
+	dir, s := t.TempDir(), enginetest.NewSource()
 	scrapers := []*scraper{{host: "10.0.0.1"}, {host: "10.0.0.1", port: 1000}, {host: "10.0.0.3", via: random}, {host: "10.0.0.2"}}
 	starts := 12
 	if testing.Short() {
@@ -326,7 +327,7 @@ func TestScrapersSeeZeroOnceAndNoDecrease(t *testing.T) {
 			store, err := storage.Open(storage.Config{Dir: dir})
 			require.NoError(t, err)
 			t.Cleanup(func() { _ = store.Close() })
-			s.from = 0
+			s = enginetest.NewSource(s.Messages...)
 			var e *testServer
 			if random.IntN(2) == 0 {
 				e = run(t, s, store)
@@ -334,13 +335,13 @@ func TestScrapersSeeZeroOnceAndNoDecrease(t *testing.T) {
 				e = run(t, s, noCheckpointStore{store})
 			}
 			call := func(tool int) {
-				n := len(s.messages) + 1
+				n := len(s.Messages) + 1
 				called := event.Event{Kind: event.ToolCalled, Source: "s", ID: fmt.Sprint(n), Bot: "shop", Channel: "web", Tool: fmt.Sprint("tool ", tool)}
-				s.publish(stream.Message{Seq: uint64(n), Time: int64(n) + 1e18, Data: called.AppendJSON(nil, "")})
+				s.Publish(stream.Message{Seq: uint64(n), Time: int64(n) + 1e18, Data: called.AppendJSON(nil, "")})
 				e.waitUntilLive(uint64(n))
 			}
 			for i := range random.IntN(40) {
-				call(random.IntN(1 + len(s.messages)/4))
+				call(random.IntN(1 + len(s.Messages)/4))
 				by := scrapers[random.IntN(len(scrapers))]
 				lost := random.IntN(5) == 0
 				page := by.scrape(t, e.handler, lost)

@@ -3,6 +3,7 @@ package web
 import (
 	"context"
 	"encoding/json"
+	"io"
 	stdlog "log"
 	"log/slog"
 	"net"
@@ -13,10 +14,8 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
-	"github.com/bot-exporter/bot-exporter/exporter/incident"
-	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -39,10 +38,6 @@ type Engine interface {
 	Status() engine.Status
 	Healthy() bool
 	Digests() engine.Digests
-	Rejects() []engine.Rejected
-	EventMistakes() []string
-	BotProblems() map[string][]string
-	TraceReports() []tracesummary.Report
 	Registry() engine.Registry
 	Gather(s engine.Status) ([]*dto.MetricFamily, error)
 	// Labels returns the constant labels that are added to every series.
@@ -54,28 +49,18 @@ type Options struct {
 	Log *slog.Logger
 	// Reload reloads the configuration and lists the changed settings that need a restart. If it is
 	// nil, /-/reload is disabled.
-	Reload          func() (needsRestart string, err error)
-	ReloadHosts     []string        // additional host names that may request a reload; see IsUntrustedHost
-	Report          http.Handler    // serves /report; if it is nil, the page is disabled
-	Grafana         *url.URL        // base URL for links to dashboards; may be nil
-	Windows         []time.Duration // rolling windows for unique users; empty selects the defaults
-	Program         string          // the shell-quoted name that runs this program; empty selects bot-exporter
-	ConnectionFlags []string        // non-default flags that other commands need to reach the stream
-	SettingFlags    []string        // flags that make other commands count events like this exporter
-	ReportFlags     []string        // flags that make the report command read the history
-	WhyFlags        []string        // further flags for the commands why and check
-	Receiver        *url.URL        // URL of the receiver in this process; may be nil
-	SendCommand     string          // shell command that sends a sample event to that receiver
-	TypePrefix      string          // prefix of event types; empty selects the default
-	Warnings        func() []string // returns warnings to show on the status page; may be nil
-	SpanSummary     func() string   // describes the receiver's span stream on the status page; may be nil
+	Reload      func() (needsRestart string, err error)
+	ReloadHosts []string     // additional host names that may request a reload; see IsUntrustedHost
+	Report      http.Handler // serves /report; if it is nil, the page is disabled
+	StatusPage  StatusPage
+	Receiver    *url.URL // URL of the receiver in this process; may be nil
+}
 
-	Storage       func() *StorageProblem    // returns the embedded NATS server's shortage of storage, or nil; may be nil
-	RejectedReads func() map[string]float64 // counts the GET and HEAD requests that the receiver rejected, by reason; may be nil
-
-	Cause    func(incident.Subject) incident.Cause // returns the likely cause of an open incident; may be nil
-	Releases incident.ReleaseFinder                // may be nil
-	Zone     *time.Location                        // the time zone of the report; nil means UTC
+// StatusPage renders the pages that show a snapshot of the KPIs. CSV and JSON are called only while the engine serves KPIs.
+type StatusPage interface {
+	HTML(w io.Writer, status engine.Status, kpis []metric.Family) error
+	CSV(w io.Writer, kpis []metric.Family) error
+	JSON(w io.Writer, kpis []metric.Family) error
 }
 
 // Handler returns the handler for /metrics, the health checks, the status page, the report, the current
@@ -91,10 +76,10 @@ func Handler(e Engine, o Options) http.Handler {
 	for _, method := range []string{http.MethodPost, http.MethodPut} {
 		mux.Handle(method+" /-/reload", reloadHandler(o.Reload, o.ReloadHosts))
 	}
-	mux.Handle("GET /kpis.csv", newKPIHandler(g, o.Windows, "text/csv; charset=utf-8; header=present", (*report.Sheet).CSV))
-	mux.Handle("GET /kpis.json", newKPIHandler(g, o.Windows, "application/json", (*report.Sheet).JSON))
+	mux.Handle("GET /kpis.csv", newKPIHandler(g, "text/csv; charset=utf-8; header=present", o.StatusPage.CSV))
+	mux.Handle("GET /kpis.json", newKPIHandler(g, "application/json", o.StatusPage.JSON))
 	mux.Handle("GET /report", reportPage(o.Report))
-	mux.Handle("GET /{$}", newStatusPage(g, o))
+	mux.Handle("GET /{$}", newStatusHandler(g, o.StatusPage))
 	return recoverPanics(pointToReceiver(mux, o.Receiver), o.Log)
 }
 

@@ -21,7 +21,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/enginetest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/web/statuspage"
 )
 
 func TestEndpointsReturnExpectedStatusAndHeaders(t *testing.T) {
@@ -72,7 +74,7 @@ func TestEndpointsReturnExpectedStatusAndHeaders(t *testing.T) {
 }
 
 func TestStatusPageListsMissingEvents(t *testing.T) {
-	_, _, text := run(t, newStream(messagesForSeries(260)...), nopStore{}).get("/") // a single user message
+	_, _, text := run(t, enginetest.NewSource(messagesForSeries(260)...), enginetest.Store{}).get("/") // a single user message
 	for _, lacks := range []string{"data.topic", "bot.csat.offered</code> or <code>bot.csat.submitted", "bot.llm.called", "bot.handover.requested</code> or <code>bot.handover.accepted</code> or <code>bot.message.operator"} {
 		require.Contains(t, text, "To see these KPIs, send <code>"+lacks+"</code>.")
 	}
@@ -84,10 +86,10 @@ func TestStatusPageListsMissingEvents(t *testing.T) {
 func TestStreamMismatchDuringRequestIsReported(t *testing.T) {
 	for path, want := range map[string]int{"/kpis.csv": http.StatusServiceUnavailable, "/kpis.json": http.StatusServiceUnavailable, "/": http.StatusOK} {
 		t.Run(path, func(t *testing.T) {
-			b := newStream(simulatedMessages(100)...)
-			r := run(t, b, nopStore{})
+			b := enginetest.NewSource(simulatedMessages(100)...)
+			r := run(t, b, enginetest.Store{})
 			r.aroundRead = func() {
-				b.fail(&stream.Mismatch{Field: "subjects"})
+				b.Fail(&stream.Mismatch{Field: "subjects"})
 				proctest.Until(t, "the mismatch is detected", func() bool { return !r.Status().ServesKPIs() }, r.log.String)
 			}
 			status, _, text := r.get(path)
@@ -98,9 +100,9 @@ func TestStreamMismatchDuringRequestIsReported(t *testing.T) {
 }
 
 func TestKPIsAreServedWhileStreamIsDown(t *testing.T) {
-	b := newStream(simulatedMessages(100)...)
-	r := run(t, b, nopStore{})
-	b.fail(errors.New("connection lost"))
+	b := enginetest.NewSource(simulatedMessages(100)...)
+	r := run(t, b, enginetest.Store{})
+	b.Fail(errors.New("connection lost"))
 	proctest.Until(t, "the stream is down", func() bool { ok, _ := r.Status().Ready(); return !ok }, r.log.String)
 	for _, path := range []string{"/kpis.csv", "/kpis.json"} {
 		status, _, page := r.get(path)
@@ -117,7 +119,7 @@ func TestStatusPageListsRejectsWithoutValues(t *testing.T) {
 			list[i].Data = []byte(`{"specversion":"1.0","id":"secret","source":"/b","type":"bot.nonsense","data":{}}`)
 		}
 	}
-	r := run(t, newStream(list...), nopStore{})
+	r := run(t, enginetest.NewSource(list...), enginetest.Store{})
 	_, _, text := r.get("/")
 	require.Equal(t, 20, strings.Count(text, "<td>unknown_type</td><td>type</td>"), "only the 20 most recent rejects are listed")
 	require.Contains(t, text, "<td>30</td><td>unknown_type</td>")
@@ -240,11 +242,11 @@ func TestSelfMetricsMatchTheirDefinitions(t *testing.T) {
 }
 
 func TestReloadEndpointChecksMethodAndOrigin(t *testing.T) {
-	r := run(t, newStream(), nopStore{})
+	r := run(t, enginetest.NewSource(), enginetest.Store{})
 	var fails error
 	asked := 0
 	r.reload = func() error { asked++; return fails }
-	allowed, locked := r.handler, Handler(idleEngine(t), Options{Log: slog.New(slog.DiscardHandler)})
+	allowed, locked := r.handler, Handler(idleEngine(t), quietOptions())
 	ask := func(h http.Handler, method string, header ...string) (int, string, http.Header) {
 		t.Helper()
 		request, w := httptest.NewRequest(method, "/-/reload", nil), httptest.NewRecorder()
@@ -290,7 +292,7 @@ func TestReloadEndpointChecksMethodAndOrigin(t *testing.T) {
 // alone is not enough.
 func TestReloadRejectsUntrustedHost(t *testing.T) {
 	asked := 0
-	h := Handler(idleEngine(t), Options{
+	h := Handler(idleEngine(t), Options{StatusPage: &statuspage.Page{},
 		Log: slog.New(slog.DiscardHandler), Reload: func() (string, error) { asked++; return "limits.bots: 100 -> 7", nil }, ReloadHosts: []string{"Metrics.example.org"},
 	})
 	for host, want := range map[string]int{
@@ -339,7 +341,7 @@ type unhealthyEngine struct{ *engine.Engine }
 func (unhealthyEngine) Healthy() bool { return false }
 
 func TestHealthChecksReturn503WithReason(t *testing.T) {
-	pages := Handler(unhealthyEngine{idleEngine(t)}, Options{Log: slog.New(slog.DiscardHandler)})
+	pages := Handler(unhealthyEngine{idleEngine(t)}, quietOptions())
 	for path, want := range map[string]string{"/-/healthy": "unhealthy: failed to write to the data directory; see the exporter's log\n", "/-/ready": "not ready: connecting: waiting for NATS; if this takes long, check that NATS is running and that --nats.url is correct\n"} {
 		t.Run(path, func(t *testing.T) {
 			w := httptest.NewRecorder()
@@ -405,7 +407,7 @@ func TestDebugServer(t *testing.T) {
 }
 
 func TestDisabledReportPageNamesItsFlag(t *testing.T) {
-	pages := Handler(idleEngine(t), Options{Log: slog.New(slog.DiscardHandler)})
+	pages := Handler(idleEngine(t), quietOptions())
 	w := httptest.NewRecorder()
 	pages.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/report", http.NoBody))
 	require.Equal(t, http.StatusNotFound, w.Code)
@@ -413,7 +415,7 @@ func TestDisabledReportPageNamesItsFlag(t *testing.T) {
 }
 
 func TestPostedEventsArePointedToTheReceiver(t *testing.T) {
-	pages := Handler(idleEngine(t), Options{Log: slog.New(slog.DiscardHandler)})
+	pages := Handler(idleEngine(t), quietOptions())
 	request := func(method, path string) *httptest.ResponseRecorder {
 		w := httptest.NewRecorder()
 		pages.ServeHTTP(w, httptest.NewRequest(method, path, http.NoBody))

@@ -1,7 +1,6 @@
 package web
 
 import (
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -32,7 +31,8 @@ func TestEventOnMetricsPortGetsTheReceiversAddress(t *testing.T) {
 
 func TestHandlerNamesTheConfiguredReceiver(t *testing.T) {
 	w := httptest.NewRecorder()
-	o := Options{Log: slog.New(slog.DiscardHandler), Receiver: &url.URL{Scheme: "http", Host: "localhost:5000"}}
+	o := quietOptions()
+	o.Receiver = &url.URL{Scheme: "http", Host: "localhost:5000"}
 	Handler(idleEngine(t), o).ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/events", http.NoBody))
 	require.Contains(t, w.Body.String(), "send them to the receiver at http://localhost:5000;")
 }

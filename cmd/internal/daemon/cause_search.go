@@ -21,6 +21,6 @@ func (d *daemon) startCauseSearch(ctx context.Context, background *tasks, eng *e
 	finder := causes.New(causes.Config{Engine: eng, Events: events, Log: d.log.Logger})
 	eng.Registry().MustRegister(finder)
 	d.finder = finder
-	d.webOptions.Cause = finder.Cause
+	d.pageOptions.Cause = finder.Cause
 	background.Go(func() { finder.Run(ctx) })
 }

@@ -26,6 +26,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 	"github.com/bot-exporter/bot-exporter/exporter/web/reportpage"
+	"github.com/bot-exporter/bot-exporter/exporter/web/statuspage"
 )
 
 // daemon is the exporter process that the serve and demo commands run.
@@ -50,6 +51,7 @@ type daemon struct {
 	receiver      *receiver // HTTP receiver that publishes to the embedded server; may be nil
 	subjectPrefix string    // prefix of the subjects that the receiver publishes to
 	webOptions    web.Options
+	pageOptions   statuspage.Options
 	report        reportFlags
 	reporter      *reportpage.Reporter // nil if /report is disabled
 	httpReload    bool                 // whether /-/reload is enabled

@@ -151,11 +151,11 @@ func TestSettingsReachTheRunningComponents(t *testing.T) {
 	d := parseEmbedded(t, t.TempDir(), "--config.file="+file, "--nats.stream=EVENTS", "--nats.subjects=a.events.>", "--receive",
 		"--receive.listen-address=127.0.0.1:0", "--debug.listen-address=127.0.0.1:0", "--web.enable-lifecycle", "--receive.chats=shop")
 	receiverURL := "http://" + d.receiver.listeners[0].Addr().String() + "/"
-	require.Equal(t, receiverURL, d.webOptions.Receiver.String())
+	require.Equal(t, receiverURL, d.pageOptions.Receiver.String())
 	require.Equal(t, "curl -s "+receiverURL+` -d '{"specversion":"1.0","id":"'$(head -c 12 /dev/urandom | base64)'","source":"/me","type":"acme.message.user",`+
-		`"data":{"bot":"demo","channel":"web","chat":"c1","user":"me"}}'`, d.webOptions.SendCommand)
-	require.Empty(t, d.webOptions.Warnings())
-	require.Empty(t, d.webOptions.SpanSummary())
+		`"data":{"bot":"demo","channel":"web","chat":"c1","user":"me"}}'`, d.pageOptions.SendCommand)
+	require.Empty(t, d.pageOptions.Warnings())
+	require.Empty(t, d.pageOptions.SpanSummary())
 	address, stop := d.start(t)
 	natsURL := d.logged.find(t, `"started NATS server" url=(\S+)`)
 	nc, js := connect(t, natsURL)
@@ -179,7 +179,7 @@ func TestSettingsReachTheRunningComponents(t *testing.T) {
 	assert.GreaterOrEqual(t, streamInfo(t, js, "EVENTS").Config.MaxMsgSize, int32(2_000_000))
 
 	postTurn(t, receiverURL)
-	proctest.Until(t, "the status page describes the span stream", func() bool { return d.webOptions.SpanSummary() != "" }, d.logged.String)
+	proctest.Until(t, "the status page describes the span stream", func() bool { return d.pageOptions.SpanSummary() != "" }, d.logged.String)
 	assert.Positive(t, streamInfo(t, js, "EVENTS_SPANS").State.LastSeq)
 
 	require.NoError(t, os.WriteFile(file, []byte(settings+"log: {level: debug}"), 0o600))
@@ -198,9 +198,9 @@ func TestSettingsReachTheRunningComponents(t *testing.T) {
 	assert.Len(t, d.logged.lines("after the stop"), 100)
 	assert.Empty(t, d.logged.lines("level=ERROR"))
 	assert.Empty(t, d.logged.lines(`msg="failed to save`))
-	assert.Equal(t, []time.Duration{2 * oneDay}, d.webOptions.Windows)
-	assert.Equal(t, []string{"--nats.url=" + natsURL, "--nats.stream=EVENTS", "--nats.subjects='a.events.>'"}, d.webOptions.ConnectionFlags)
-	assert.NotNil(t, d.webOptions.Storage)
+	assert.Equal(t, []time.Duration{2 * oneDay}, d.pageOptions.Windows)
+	assert.Equal(t, []string{"--nats.url=" + natsURL, "--nats.stream=EVENTS", "--nats.subjects='a.events.>'"}, d.pageOptions.ConnectionFlags)
+	assert.NotNil(t, d.pageOptions.Storage)
 	assert.Same(t, d.log.Logger, d.webOptions.Log)
 	assert.Same(t, d.log.Logger, d.source.Logger)
 	assert.NotNil(t, d.source.Report)
@@ -224,7 +224,7 @@ func TestRestartUsesTheKeyTheConsumerAndAnIntactCheckpoint(t *testing.T) {
 	assert.Equal(t, consumer, d.source.StaleConsumer)
 	assert.Equal(t, [16]byte{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15}, d.cfg.KPIs.Session.Key)
 	assert.Nil(t, d.webOptions.Reload)
-	assert.Nil(t, d.webOptions.Storage)
+	assert.Nil(t, d.pageOptions.Storage)
 
 	otherKey := parseDaemon(t, s.flags("--storage.path="+dir, "--web.listen-address=127.0.0.1:0")...)
 	require.ErrorContains(t, otherKey.run(t.Context()), "pseudonymization key")

@@ -51,6 +51,6 @@ func (d *daemon) printDemoGuide(w io.Writer, story demoStory, natsURL string, se
 	flags := func(first []string) string {
 		return strings.Join(slices.Concat(first, settings.SuggestedFlags(d.cfg), connection), " ")
 	}
-	fmt.Fprintf(w, demoGuide, d.listener.Addr(), cli.SuggestedProgram(), flags(story.releaseFlags()), d.webOptions.SendCommand, natsURL,
+	fmt.Fprintf(w, demoGuide, d.listener.Addr(), cli.SuggestedProgram(), flags(story.releaseFlags()), d.pageOptions.SendCommand, natsURL,
 		story.incident.At.Format("15:04 MST"), story.incident.Tool, flags(story.incidentFlags()))
 }

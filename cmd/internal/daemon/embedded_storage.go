@@ -10,7 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
-	"github.com/bot-exporter/bot-exporter/exporter/web"
+	"github.com/bot-exporter/bot-exporter/exporter/web/statuspage"
 )
 
 // Units of sizes, as the flags understand them.
@@ -43,11 +43,11 @@ func storageRemedy(u embedded.Usage, streamName string) string {
 }
 
 // storageProblem describes a shortage of storage on the embedded server. It returns nil if there is none.
-func storageProblem(u embedded.Usage, streamName string) *web.StorageProblem {
+func storageProblem(u embedded.Usage, streamName string) *statuspage.StorageProblem {
 	if u.Ratio() <= self.StorageWarningRatio {
 		return nil
 	}
-	return &web.StorageProblem{Full: u.Full, Used: formatSize(u.Used), Limit: formatSize(u.Limit), Remedy: storageRemedy(u, streamName)}
+	return &statuspage.StorageProblem{Full: u.Full, Used: formatSize(u.Used), Limit: formatSize(u.Limit), Remedy: storageRemedy(u, streamName)}
 }
 
 // logStorageProblems logs when the embedded server is running out of storage, and again when it has
@@ -55,7 +55,7 @@ func storageProblem(u embedded.Usage, streamName string) *web.StorageProblem {
 func (d *daemon) logStorageProblems(ctx context.Context, usage func() embedded.Usage) {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
-	var before *web.StorageProblem
+	var before *statuspage.StorageProblem
 	for {
 		select {
 		case <-ctx.Done():

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
-	"github.com/bot-exporter/bot-exporter/exporter/web"
+	"github.com/bot-exporter/bot-exporter/exporter/web/statuspage"
 )
 
 func TestSizesAreRoundedDown(t *testing.T) {
@@ -26,10 +26,10 @@ func TestStorageProblemBeginsAboveFourFifths(t *testing.T) {
 	u := embedded.Usage{Used: 80 << 20, Limit: 100 << 20, Streams: map[string]int64{"S": 96 << 20}}
 	assert.Nil(t, storageProblem(u, "S"))
 	u.Used++
-	assert.Equal(t, &web.StorageProblem{Used: "80MB", Limit: "100MB", Remedy: moreSpace}, storageProblem(u, "OTHER"))
+	assert.Equal(t, &statuspage.StorageProblem{Used: "80MB", Limit: "100MB", Remedy: moreSpace}, storageProblem(u, "OTHER"))
 	u.Used = 96 << 20
 	u.Full = true
-	assert.Equal(t, &web.StorageProblem{Full: true, Used: "96MB", Limit: "100MB", Remedy: "restart the exporter with " +
+	assert.Equal(t, &statuspage.StorageProblem{Full: true, Used: "96MB", Limit: "100MB", Remedy: "restart the exporter with " +
 		"--nats.create-max-bytes=54MB, which removes the oldest events from the stream but keeps the totals; to keep all events, " + moreSpace,
 	}, storageProblem(u, "S"))
 	assert.Equal(t, moreSpace, storageRemedy(embedded.Usage{Used: 1 << 20, Limit: 1 << 20, Streams: u.Streams}, "S"), "no limit below 1MB")

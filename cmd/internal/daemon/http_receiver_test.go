@@ -100,10 +100,10 @@ func TestSystemdAndVsockSocketsAreOpenedLater(t *testing.T) {
 func TestWarningsOfTheReceiverReachTheStatusPage(t *testing.T) {
 	d := parseEmbedded(t, t.TempDir(), "--receive", "--receive.listen-address=127.0.0.1:0", "--receive.tokens-file="+testutil.TempFile(t, "file", "t"))
 	d.start(t)
-	status, _ := request(t, http.MethodPost, d.webOptions.Receiver.String(), "{}")
+	status, _ := request(t, http.MethodPost, d.pageOptions.Receiver.String(), "{}")
 	require.Equal(t, http.StatusUnauthorized, status)
-	require.NotEmpty(t, d.webOptions.Warnings())
-	require.Equal(t, d.receiver.handler.Load().Warnings(), d.webOptions.Warnings())
+	require.NotEmpty(t, d.pageOptions.Warnings())
+	require.Equal(t, d.receiver.handler.Load().Warnings(), d.pageOptions.Warnings())
 }
 
 func TestOnlyRejectedSendersAreAProblemOnTheStatusPage(t *testing.T) {
@@ -115,7 +115,7 @@ func TestOnlyRejectedSendersAreAProblemOnTheStatusPage(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			d := parseEmbedded(t, t.TempDir(), "--receive", "--receive.listen-address=127.0.0.1:0", c.flag)
 			address, _ := d.start(t)
-			receiver := d.webOptions.Receiver.JoinPath("favicon.ico").String()
+			receiver := d.pageOptions.Receiver.JoinPath("favicon.ico").String()
 			request(t, http.MethodGet, receiver, "")
 			request(t, http.MethodHead, receiver, "")
 			assert.NotContains(t, get(t, address), "Problems")

@@ -56,7 +56,7 @@ func TestReportsUseTheSettingsAndSuggestWhyOnlyForStoredEvents(t *testing.T) {
 	s := startStream(t, 5, 3)
 	file := testutil.TempFile(t, "file", "users: {windows: [2d]}")
 	d := parseDaemon(t, s.flags("--storage.path="+t.TempDir(), "--time.zone=Asia/Tokyo", "--config.file="+file)...)
-	d.webOptions.ConnectionFlags = []string{"--nats.stream=EVENTS"}
+	d.pageOptions.ConnectionFlags = []string{"--nats.stream=EVENTS"}
 	eng, store := d.newEngine(t)
 	c, _ := d.reportConfig(eng, store)
 	assert.Equal(t, "Asia/Tokyo", c.Zone.String())

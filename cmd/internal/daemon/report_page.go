@@ -59,9 +59,9 @@ func (d *daemon) newReporter(eng *engine.Engine, store engine.Store) (*reportpag
 
 func (d *daemon) reportConfig(eng *engine.Engine, store engine.Store) (reportpage.Config, *historyFill) {
 	session := eng.ConfiguredSettings().KPIs.Session
-	c := reportpage.Config{Zone: session.Location, Windows: session.Windows, Log: d.log.Logger, Cause: d.webOptions.Cause}
-	c.Releases = d.webOptions.Releases
-	flags := slices.Concat(d.webOptions.ConnectionFlags, d.webOptions.SettingFlags, d.webOptions.WhyFlags)
+	c := reportpage.Config{Zone: session.Location, Windows: session.Windows, Log: d.log.Logger, Cause: d.pageOptions.Cause}
+	c.Releases = d.pageOptions.Releases
+	flags := slices.Concat(d.pageOptions.ConnectionFlags, d.pageOptions.SettingFlags, d.pageOptions.WhyFlags)
 	c.Why = reportcmd.SuggestWhy(flags)
 	c.Chats = reportcmd.SuggestChats(flags)
 	if d.report.chatDownloads {

@@ -19,6 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
+	"github.com/bot-exporter/bot-exporter/exporter/web/statuspage"
 )
 
 // serveFlags are the flags of the serve command. The demo builds its daemon from them too, so that
@@ -168,13 +169,13 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 	d := &daemon{
 		cfg: cfg, reload: read, log: log, storagePath: *f.storage, keyFile: *f.keyFile,
 		nats: f.broker.ConnectionConfig("bot-exporter", log.Logger), source: source, tick: *f.tick,
-		webOptions: web.Options{ReloadHosts: *f.reloadHosts, Grafana: *f.grafana},
+		webOptions: web.Options{ReloadHosts: *f.reloadHosts}, pageOptions: statuspage.Options{Grafana: *f.grafana},
 		httpReload: *f.lifecycle, webFlags: f.web, debugAddress: *f.debug, report: *f.report,
 	}
 	d.subjectsAreSet = f.broker.SubjectsAreSet()
 	d.maxAge = *f.maxAge
-	d.webOptions.SettingFlags = f.settings.SuggestedFlags(cfg)
-	d.webOptions.TypePrefix = cfg.Events.TypePrefix
+	d.pageOptions.SettingFlags = f.settings.SuggestedFlags(cfg)
+	d.pageOptions.TypePrefix = cfg.Events.TypePrefix
 	if f.maxBytesIsSet() {
 		d.limits = append(d.limits, maxBytesLimit(source.Stream, f.maxBytes()))
 	}
@@ -217,11 +218,11 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 			return nil, err
 		}
 		d.receiver = f.receiver
-		d.webOptions.Receiver = f.receiver.url()
-		d.webOptions.SendCommand = sampleEventCommand(d.webOptions.Receiver, cfg.Events.TypePrefix)
-		d.webOptions.Warnings = f.receiver.warnings
-		d.webOptions.SpanSummary = f.receiver.spanSummary
-		d.webOptions.RejectedReads = f.receiver.rejectedReads
+		d.pageOptions.Receiver = f.receiver.url()
+		d.pageOptions.SendCommand = sampleEventCommand(d.pageOptions.Receiver, cfg.Events.TypePrefix)
+		d.pageOptions.Warnings = f.receiver.warnings
+		d.pageOptions.SpanSummary = f.receiver.spanSummary
+		d.pageOptions.RejectedReads = f.receiver.rejectedReads
 	}
 	return d, nil
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
+	"github.com/bot-exporter/bot-exporter/exporter/web/statuspage"
 )
 
 func TestDefaultsOfServe(t *testing.T) {
@@ -29,7 +30,8 @@ func TestDefaultsOfServe(t *testing.T) {
 	assert.Equal(t, []string{":9850"}, *d.webFlags.WebListenAddresses)
 	assert.Equal(t, config.Resume, d.cfg.OnMismatch)
 	assert.Equal(t, "info", d.cfg.LogLevel)
-	assert.Equal(t, web.Options{TypePrefix: config.Defaults().Events.TypePrefix}, d.webOptions)
+	assert.Zero(t, d.webOptions)
+	assert.Equal(t, statuspage.Options{TypePrefix: config.Defaults().Events.TypePrefix}, d.pageOptions)
 	assert.True(t, d.report.enabled)
 	assert.False(t, d.httpReload)
 }
@@ -43,16 +45,17 @@ func TestFlagsOfServeReachTheDaemon(t *testing.T) {
 	assert.Equal(t, []time.Duration{time.Second, 3 * oneDay}, []time.Duration{d.tick, d.maxAge})
 	assert.Equal(t, []string{":1", "vsock://:2"}, *d.webFlags.WebListenAddresses)
 	assert.Equal(t, jetstream.Config{URLs: []string{"a", "b"}, Name: "bot-exporter", InboxPrefix: "_INBOX", Logger: d.log.Logger}, d.nats)
-	assert.Equal(t, web.Options{
-		ReloadHosts: []string{"ops.example"}, Grafana: &url.URL{Scheme: "http", Host: "grafana.example"}, TypePrefix: "acme.",
+	assert.Equal(t, web.Options{ReloadHosts: []string{"ops.example"}}, d.webOptions)
+	assert.Equal(t, statuspage.Options{
+		Grafana: &url.URL{Scheme: "http", Host: "grafana.example"}, TypePrefix: "acme.",
 		SettingFlags: []string{"--time.zone=Asia/Tokyo", "--config.file=" + file},
-	}, d.webOptions)
+	}, d.pageOptions)
 	assert.True(t, d.httpReload)
 	assert.True(t, d.log.Enabled(t.Context(), slog.LevelDebug))
 	reporter, fill := d.newReporter(nil, nil)
 	assert.Nil(t, reporter)
 	assert.Nil(t, fill)
-	assert.Equal(t, "https", parseDaemon(t, "--web.grafana-url=https://grafana.example").webOptions.Grafana.Scheme)
+	assert.Equal(t, "https", parseDaemon(t, "--web.grafana-url=https://grafana.example").pageOptions.Grafana.Scheme)
 }
 
 func TestLimitsReachNewAndExistingStreams(t *testing.T) {

@@ -17,6 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
+	"github.com/bot-exporter/bot-exporter/exporter/web/statuspage"
 )
 
 // combinedHealth wraps the engine so that the process is healthy only if the embedded NATS server
@@ -30,8 +31,7 @@ func (h combinedHealth) Healthy() bool { return h.Engine.Healthy() && h.broker.H
 
 // configurePages sets the web options that depend on other components. It returns the history fill that /report waits for, if any.
 func (d *daemon) configurePages(eng *engine.Engine, store engine.Store) (fill *historyFill) {
-	o := &d.webOptions
-	o.Log = d.log.Logger
+	o := &d.pageOptions
 	o.Windows = d.cfg.KPIs.Session.Windows
 	o.Program = cli.SuggestedProgram()
 	o.ReportFlags = cli.StoragePathFlag(d.storagePath)
@@ -41,18 +41,22 @@ func (d *daemon) configurePages(eng *engine.Engine, store engine.Store) (fill *h
 	}
 	o.Zone = eng.ConfiguredSettings().KPIs.Session.Location
 	o.Releases = releaseFinder(eng, cli.CheckpointDir(d.storagePath))
-	if d.httpReload {
-		o.Reload = func() (string, error) { return d.reloadConfig(eng) }
-	}
 	client := d.nats
 	if d.broker != nil {
 		client = jetstream.Config{URLs: []string{d.broker.URL()}}
-		o.Storage = func() *web.StorageProblem { return storageProblem(d.broker.Usage(), d.source.Stream) }
+		o.Storage = func() *statuspage.StorageProblem { return storageProblem(d.broker.Usage(), d.source.Stream) }
 	}
 	o.ConnectionFlags = cli.ConnectionFlags(cli.WithAbsolutePaths(client), d.source)
 	d.reporter, fill = d.newReporter(eng, store) // needs o.ConnectionFlags
 	if d.reporter != nil {
-		o.Report = d.reporter.Handler(eng)
+		o.HasReport = true
+		d.webOptions.Report = d.reporter.Handler(eng)
+	}
+	d.webOptions.Log = d.log.Logger
+	d.webOptions.Receiver = o.Receiver
+	d.webOptions.StatusPage = statuspage.New(eng, *o)
+	if d.httpReload {
+		d.webOptions.Reload = func() (string, error) { return d.reloadConfig(eng) }
 	}
 	return fill
 }

@@ -25,22 +25,17 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
-	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/enginetest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
+	"github.com/bot-exporter/bot-exporter/exporter/web/statuspage"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// emptyStore is the store of an engine that is never started.
-type emptyStore struct{ engine.Store }
-
-func (emptyStore) Load() (*engine.Checkpoint, error)   { return nil, engine.ErrNoCheckpoint }
-func (emptyStore) Watermark() (stream.Position, error) { return stream.Position{}, nil }
-
 func idleEngine(t *testing.T) *engine.Engine {
 	t.Helper()
-	e, err := engine.New(config.Defaults(), emptyStore{}, slog.New(slog.DiscardHandler))
+	e, err := engine.New(config.Defaults(), enginetest.Store{}, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	return e
 }
@@ -89,7 +84,7 @@ func inReportBubble(t *testing.T, test func(*testing.T, *reportServer)) {
 			}})
 		defer s.reporter.Close()
 		e := idleEngine(t)
-		s.Handler = web.Handler(e, web.Options{Log: log, Report: s.reporter.Handler(e)})
+		s.Handler = web.Handler(e, web.Options{Log: log, Report: s.reporter.Handler(e), StatusPage: &statuspage.Page{}})
 		test(t, s)
 	})
 }

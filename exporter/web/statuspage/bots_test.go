@@ -1,10 +1,7 @@
-package web
+package statuspage
 
 import (
 	"fmt"
-	"log/slog"
-	"net/http"
-	"net/http/httptest"
 	"regexp"
 	"strconv"
 	"strings"
@@ -16,11 +13,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
-	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // statusPageWithReport returns the status page, with the report switched on, of an engine that has counted the events.
@@ -35,18 +29,7 @@ func statusPageWithReport(t *testing.T, events []event.Event) string {
 }
 
 func statusPageOf(t *testing.T, list []stream.Message) string {
-	cfg, log := config.Defaults(), slog.New(slog.DiscardHandler)
-	require.NoError(t, cfg.Set("limits.bots", "100"))
-	e, err := engine.New(cfg, nopStore{}, log)
-	require.NoError(t, err)
-	done := make(chan error, 1)
-	go func() { done <- e.Run(t.Context(), newStream(list...)) }()
-	t.Cleanup(func() { <-done })
-	proctest.Until(t, "the engine has caught up", func() bool { return e.Status().ServesKPIs() }, func() string { return e.Status().Reason })
-	w := httptest.NewRecorder()
-	Handler(e, Options{Log: log, Report: http.NotFoundHandler()}).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", http.NoBody))
-	require.Equal(t, http.StatusOK, w.Code)
-	return w.Body.String()
+	return run(t, Options{HasReport: true}, list...).page()
 }
 
 // botRows returns the rows of the table of bots, with the cells separated by "|".

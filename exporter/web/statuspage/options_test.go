@@ -1,14 +1,15 @@
-package web
+package statuspage
 
 import (
-	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 func TestSuggestedCommandsHaveTheExportersFlags(t *testing.T) {
@@ -34,15 +35,15 @@ func TestStatusPageShowsItsOptions(t *testing.T) {
 		SpanSummary: func() string { return "Two spans wait" },
 		Storage:     func() *StorageProblem { return &StorageProblem{Used: "1 GB", Limit: "2 GB", Remedy: "tidy up"} },
 	}
+	e := event.Event{Kind: event.MessageUser, ID: "1", Source: "s", Bot: "shop", Channel: "web", Chat: "c", User: "u"}
+	messages := []stream.Message{{Seq: 1, Time: 1e18, Data: e.AppendJSON(nil, "")}}
 	for events, texts := range [][]string{
 		{"<code>http://localhost:5000</code>", "<code>send it</code>", "Look out.", "Two spans wait.", "To make room, tidy up."},
 		{"<code>acme.", "Users (last 7d)", "It holds 1 GB, and rejects new events at 2 GB."},
 	} {
-		w := httptest.NewRecorder()
-		server := run(t, newStream(messagesForSeries(260*events)...), nopStore{})
-		newStatusPage(extraGatherer(server), o).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", http.NoBody))
+		page := run(t, o, messages[:events]...).page()
 		for _, text := range texts {
-			shown := strings.Contains(w.Body.String(), text)
+			shown := strings.Contains(page, text)
 			assert.True(t, shown, "the page must show %q", text)
 		}
 	}

@@ -1,4 +1,4 @@
-package web
+package statuspage
 
 import (
 	"fmt"
@@ -39,7 +39,7 @@ func TestStatusPageShowsLikelyMistakesWithoutPersonalData(t *testing.T) {
 	require.NoError(t, err)
 	add(letter)
 
-	_, _, text := run(t, newStream(list...), nopStore{}).get("/")
+	text := run(t, Options{}, list...).page()
 	text = html.UnescapeString(text)
 	warnings := []string{
 		"In events from bot texts, data.message looks like message text",

@@ -1,4 +1,4 @@
-package web
+package statuspage
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
 )
 
@@ -23,11 +24,11 @@ type incidentSection struct {
 	MoreLearning int      // number of channels that are not listed
 }
 
-func newIncidentSection(e Engine, families []metric.Family, now time.Time, o Options) (section incidentSection) {
+func newIncidentSection(e *engine.Engine, families []metric.Family, now time.Time, o Options) (section incidentSection) {
 	var open []incident.Incident
 	e.Read(func(set *collectors.Set) { open = incident.Open(set, now) })
 	section.List = incident.NewList(open, incident.ListOptions{
-		Cause: o.Cause, Releases: o.Releases, Zone: cmp.Or(o.Zone, time.UTC), HasReport: o.Report != nil, MaxBots: maxListedIncidents,
+		Cause: o.Cause, Releases: o.Releases, Zone: cmp.Or(o.Zone, time.UTC), HasReport: o.HasReport, MaxBots: maxListedIncidents,
 	})
 	section.IsTested = len(incident.ReadGauge(families, collectors.BaselineDeviation, now)) > 0
 	section.Learning, section.MoreLearning = incident.Shorten(learningChannels(families, now), maxListedIncidents)

@@ -1,4 +1,4 @@
-package web
+package statuspage
 
 import (
 	"context"
@@ -23,14 +23,16 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/enginetest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
+	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
 // The scenario has one chat with a handover, one chat that the bot handled alone, invalid events,
 // and several problems that the status page warns about.
 func TestStatusPageAndKPIsMatchGoldenFile(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, n := newStream(), 0
+		s, n := enginetest.NewSource(), 0
 		add := func(after time.Duration, e event.Event) { // synctest's clock starts at 2000-01-01
 			n++
 			at := time.Now().Add(after)
@@ -39,7 +41,7 @@ func TestStatusPageAndKPIsMatchGoldenFile(t *testing.T) {
 				e.Source = "/shop"
 			}
 			e.Bot, e.Channel = "shop", "web"
-			s.messages = append(s.messages, stream.Message{Seq: uint64(n), Time: at.UnixNano(), Data: e.AppendJSON(nil, "")})
+			s.Messages = append(s.Messages, stream.Message{Seq: uint64(n), Time: at.UnixNano(), Data: e.AppendJSON(nil, "")})
 		}
 		guide := event.Agent{ID: "a-1", Name: "Guide", Kind: event.KindAgent}
 		for i, e := range []event.Event{
@@ -69,14 +71,14 @@ func TestStatusPageAndKPIsMatchGoldenFile(t *testing.T) {
 		require.NoError(t, err)
 		for _, data := range [][]byte{late.AppendJSON(nil, ""), letter, []byte("{")} {
 			n++
-			s.messages = append(s.messages, stream.Message{Seq: uint64(n), Time: time.Now().Add(2 * time.Hour).UnixNano(), Data: data})
+			s.Messages = append(s.Messages, stream.Message{Seq: uint64(n), Time: time.Now().Add(2 * time.Hour).UnixNano(), Data: data})
 		}
 
 		time.Sleep(2*time.Hour + time.Minute)
 		cfg := config.Defaults()
 		cfg.WatchInterval, cfg.CheckpointInterval = 24*time.Hour, 24*time.Hour
 		cfg.KPIs.Session.Windows = []time.Duration{time.Hour, 30 * time.Hour}
-		e, err := engine.New(cfg, nopStore{errors.New("the disk is full")}, slog.New(slog.DiscardHandler))
+		e, err := engine.New(cfg, enginetest.Store{Err: errors.New("the disk is full")}, slog.New(slog.DiscardHandler))
 		require.NoError(t, err)
 		ctx, end := context.WithCancel(t.Context())
 		done := make(chan error, 1)
@@ -89,10 +91,11 @@ func TestStatusPageAndKPIsMatchGoldenFile(t *testing.T) {
 		synctest.Wait()
 
 		grafana, _ := url.Parse("https://example.org/grafana/")
-		pages := Handler(e, Options{
+		statusPage := New(e, Options{
 			SettingFlags: []string{"--time.zone=Asia/Tokyo"}, ReportFlags: []string{"--storage.path=/data"},
-			Log: slog.New(slog.DiscardHandler), Grafana: grafana, Windows: cfg.KPIs.Session.Windows, ConnectionFlags: []string{"--nats.url=nats://n", "--nats.stream=S"},
+			Grafana: grafana, Windows: cfg.KPIs.Session.Windows, ConnectionFlags: []string{"--nats.url=nats://n", "--nats.stream=S"},
 		})
+		pages := web.Handler(e, web.Options{Log: slog.New(slog.DiscardHandler), StatusPage: statusPage})
 		get := func(path string) string {
 			w := httptest.NewRecorder()
 			pages.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, http.NoBody))
@@ -148,9 +151,9 @@ func TestStatusPageShowsClockSkewAndReceiverRejections(t *testing.T) {
 	for i := range list {
 		list[i].Seq, list[i].Time = uint64(i+1), now.UnixNano()
 	}
-	r := run(t, newStream(list...), nopStore{})
+	r := run(t, Options{}, list...)
 	r.Registry().MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: self.ReceiverRejected.Name, ConstLabels: prometheus.Labels{"reason": "unauthorized"}}, func() float64 { return 5 }))
-	_, _, text := r.get("/")
+	text := r.page()
 	for _, want := range []string{
 		"<td>invalid_value</td><td>data.chat</td><td>bot.message.user</td><td>7 (rejected by the receiver)</td>", "<dt>Rejected messages</dt><dd>7</dd>",
 		"bot shop have timestamps about 3 days in the past, so they are counted at the time they were received. Check the bot&#39;s clock",

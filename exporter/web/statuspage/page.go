@@ -1,4 +1,4 @@
-package web
+package statuspage
 
 import (
 	"cmp"
@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"html/template"
 	"io"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -24,7 +23,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
-//go:embed status_page.html
+//go:embed page.html
 var statusPageHTML string
 
 var statusPageTemplate = incident.MustParsePage(statusPageHTML, template.FuncMap{
@@ -88,52 +87,60 @@ type moduleNeeds struct {
 // dashboardLink is a link to the Grafana dashboard of a module.
 type dashboardLink struct{ Title, URL string }
 
-// newStatusPage returns the handler for the status page, which shows the exporter's health, a row
-// for each bot and any problems with the input.
-func newStatusPage(g *gatherer, o Options) http.Handler {
+// Page implements web.StatusPage.
+type Page struct {
+	engine     *engine.Engine
+	options    Options
+	modules    []*collectors.Module
+	dashboards []dashboardLink
+}
+
+// New returns the status page of an engine.
+func New(e *engine.Engine, o Options) *Page {
 	modules := collectors.Catalog()
-	dashboards := dashboardLinks(modules, o.Grafana)
-	return cachedPage(g.log, "text/html; charset=utf-8", func(w io.Writer) error {
-		kpis := g.acquire(time.Now(), time.Hour) // if all snapshots are in use, share an old one rather than abort a slow scrape
-		defer kpis.release()
-		data := statusPageData{Status: kpis.status, Version: versionString(), Now: time.Now(), DoubleCountFix: mistakes.DoubleCountHint,
-			Mistakes: g.engine.EventMistakes(), HasReport: o.Report != nil, Dashboards: dashboards}
-		data.AllRejectedFix = engine.AllRejectedRemedy(data.Status.HasMapping)
-		data.Receiver = o.Receiver
-		data.SendCommand = o.SendCommand
-		data.TypePrefix = cmp.Or(o.TypePrefix, event.DefaultTypePrefix)
-		data.RejectedRequests, data.UnstoredRequests = describeRejections(g.engine.Registry(), o.RejectedReads)
-		if o.Warnings != nil {
-			data.Warnings = o.Warnings()
+	return &Page{engine: e, options: o, modules: modules, dashboards: dashboardLinks(modules, o.Grafana)}
+}
+
+// HTML writes the status page, which shows the exporter's health, a row for each bot and any problems with the input.
+func (p *Page) HTML(w io.Writer, status engine.Status, kpis []metric.Family) error {
+	o := p.options
+	data := statusPageData{Status: status, Version: versionString(), Now: time.Now(), DoubleCountFix: mistakes.DoubleCountHint,
+		Mistakes: p.engine.EventMistakes(), HasReport: o.HasReport, Dashboards: p.dashboards}
+	data.AllRejectedFix = engine.AllRejectedRemedy(status.HasMapping)
+	data.Receiver = o.Receiver
+	data.SendCommand = o.SendCommand
+	data.TypePrefix = cmp.Or(o.TypePrefix, event.DefaultTypePrefix)
+	data.RejectedRequests, data.UnstoredRequests = describeRejections(p.engine.Registry(), o.RejectedReads)
+	if o.Warnings != nil {
+		data.Warnings = o.Warnings()
+	}
+	if o.Storage != nil {
+		data.Storage = o.Storage()
+	}
+	if o.SpanSummary != nil {
+		data.SpanSummary = o.SpanSummary()
+	}
+	services := p.engine.TraceReports()
+	data.Services = services[:min(len(services), maxListedServices)]
+	data.MoreServices = len(services) - len(data.Services)
+	data.Ready, data.Reason = status.Ready()
+	if until, ok := status.StalledUntil(data.Now); ok {
+		data.StalledUntil = until.UTC().Format(time.DateTime)
+	}
+	data.suggestCommands(o)
+	if status.ServesKPIs() {
+		data.Rejects = p.engine.Rejects()
+		data.RejectReasons = recentRejectReasons(data.Rejects, status.Clock)
+		data.Incidents = newIncidentSection(p.engine, kpis, data.Now, o)
+		var err error
+		if data.Bots, err = newBotTable(kpis, p.engine.BotProblems(), services, data.Now, o.Windows); err != nil {
+			return err
 		}
-		if o.Storage != nil {
-			data.Storage = o.Storage()
+		if err := data.summarizeModules(p.modules, kpis, o.Windows); err != nil {
+			return err
 		}
-		if o.SpanSummary != nil {
-			data.SpanSummary = o.SpanSummary()
-		}
-		services := g.engine.TraceReports()
-		data.Services = services[:min(len(services), maxListedServices)]
-		data.MoreServices = len(services) - len(data.Services)
-		data.Ready, data.Reason = data.Status.Ready()
-		if until, ok := data.Status.StalledUntil(data.Now); ok {
-			data.StalledUntil = until.UTC().Format(time.DateTime)
-		}
-		data.suggestCommands(o)
-		if data.Status.ServesKPIs() {
-			data.Rejects = g.engine.Rejects()
-			data.RejectReasons = recentRejectReasons(data.Rejects, data.Status.Clock)
-			data.Incidents = newIncidentSection(g.engine, kpis.Families(), data.Now, o)
-			var err error
-			if data.Bots, err = newBotTable(kpis.Families(), g.engine.BotProblems(), services, data.Now, o.Windows); err != nil {
-				return err
-			}
-			if err := data.summarizeModules(modules, kpis.Families(), o.Windows); err != nil {
-				return err
-			}
-		}
-		return statusPageTemplate.Execute(w, data)
-	})
+	}
+	return statusPageTemplate.Execute(w, data)
 }
 
 // suggestCommands fills in the commands that read this exporter's stream with its settings.

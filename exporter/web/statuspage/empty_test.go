@@ -1,4 +1,4 @@
-package web
+package statuspage
 
 import (
 	"testing"
@@ -7,7 +7,7 @@ import (
 )
 
 func TestEmptyStatusPageExplainsOnlyTheFirstEvent(t *testing.T) {
-	_, _, page := run(t, newStream(), nopStore{}).get("/")
+	page := run(t, Options{}).page()
 	require.Contains(t, page, "To send events, follow deploy/docs/how-to/publish-events-nats.md")
 	require.NotContains(t, page, "curl", "this exporter has no receiver")
 	require.NotContains(t, page, "To see these KPIs")
@@ -15,7 +15,7 @@ func TestEmptyStatusPageExplainsOnlyTheFirstEvent(t *testing.T) {
 
 // A timed reload interrupts screen readers, and clears the selection while the user copies a command.
 func TestStatusPageDoesNotReloadItself(t *testing.T) {
-	_, header, page := run(t, newStream(), nopStore{}).get("/")
-	require.NotContains(t, page, "http-equiv")
-	require.Empty(t, header.Get("Refresh"))
+	w := run(t, Options{}).response()
+	require.NotContains(t, w.Body.String(), "http-equiv")
+	require.Empty(t, w.Header().Get("Refresh"))
 }

@@ -1,4 +1,4 @@
-package web
+package statuspage
 
 import (
 	"strconv"
@@ -34,7 +34,7 @@ func TestStatusPageShowsAStalledClock(t *testing.T) {
 				e.Bot, e.Channel, e.Chat, e.User = "shop", "web", "c-1", "u-1"
 				list = append(list, stream.Message{Seq: uint64(i + 1), Time: e.Time, Data: e.AppendJSON(nil, "")})
 			}
-			_, _, page := run(t, newStream(list...), nopStore{}).get("/")
+			page := run(t, Options{}, list...).page()
 			require.Equal(t, c.stalled, strings.Contains(page, `id="problems"`), page)
 			if c.stalled {
 				require.Contains(t, page, "clock is stalled until "+now.Add(3*day).UTC().Format(time.DateTime)+" UTC")
@@ -44,10 +44,10 @@ func TestStatusPageShowsAStalledClock(t *testing.T) {
 }
 
 func TestStatusPageShowsEventsThatWereNotStored(t *testing.T) {
-	r := run(t, newStream(), nopStore{})
+	r := run(t, Options{})
 	opts := prometheus.CounterOpts{Name: self.ReceiverRejected.Name, ConstLabels: prometheus.Labels{"reason": "not_stored"}}
 	r.Registry().MustRegister(prometheus.NewCounterFunc(opts, func() float64 { return 3 }))
-	_, _, page := r.get("/")
+	page := r.page()
 	require.Contains(t, page, "the receiver has answered 3 requests with\nstatus 503")
 }
 
@@ -60,12 +60,12 @@ func TestStatusPageListsRecentRejectionsAsAProblem(t *testing.T) {
 		valid.Bot, valid.Channel, valid.Chat, valid.User = "shop", "web", "c-1", "u-1"
 		deadLetter := `{"specversion": "1.0", "id": "2", "source": "/b", "type": "bot.dead_letter", "data": {}}`
 		rejectedAt := now.Add(-age).UnixNano()
-		_, _, page := run(t, newStream(
+		page := run(t, Options{},
 			stream.Message{Seq: 1, Time: rejectedAt, Data: []byte(deadLetter)},
 			stream.Message{Seq: 2, Time: rejectedAt, Data: []byte(deadLetter)},
 			stream.Message{Seq: 3, Time: rejectedAt, Data: []byte("{")},
 			stream.Message{Seq: 4, Time: valid.Time, Data: valid.AppendJSON(nil, "")},
-		), nopStore{}).get("/")
+		).page()
 		require.Equal(t, isListed, strings.Contains(page, `id="problems"`), page)
 		require.Equal(t, isListed, strings.Contains(page, problem), page)
 	}

@@ -1,9 +1,7 @@
-package web
+package statuspage
 
 import (
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"regexp"
 	"strings"
 	"testing"
@@ -33,10 +31,7 @@ func statusPageAfter(t *testing.T, messages ...stream.Message) string {
 	for i := range messages {
 		messages[i].Seq, messages[i].Time = uint64(i+1), time.Now().UnixNano()
 	}
-	w := httptest.NewRecorder()
-	run(t, newStream(messages...), nopStore{}).handler.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil))
-	require.Equal(t, http.StatusOK, w.Code)
-	return w.Body.String()
+	return run(t, Options{}, messages...).page()
 }
 
 func TestStatusPageEscapesNamesFromTraces(t *testing.T) {
