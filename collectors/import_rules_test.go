@@ -110,6 +110,16 @@ var impureTime = []string{
 	"After", "AfterFunc", "LoadLocation", "Local", "NewTicker", "NewTimer", "Now", "Since", "Sleep", "Tick", "Until",
 }
 
+// core lists the packages that read, count, store and serve events. They import only each other, so that they can be understood
+// without reports, advice for senders or traces.
+var core = []string{
+	"collectors", "collectors/baseline", "collectors/codec", "collectors/configfile", "collectors/event", "collectors/event/spelling",
+	"collectors/metric", "collectors/self", "collectors/session", "collectors/session/internal/table",
+	"exporter/config", "exporter/engine", "exporter/expose", "exporter/history", "exporter/jetstream", "exporter/mapping",
+	"exporter/partition", "exporter/prefetch", "exporter/storage", "exporter/stream", "exporter/textinput", "exporter/timetext",
+	"exporter/web",
+}
+
 // isTestHelper reports whether a package exists only for tests.
 func isTestHelper(pkg string) bool {
 	return under(pkg, "exporter/testutil") || strings.HasSuffix(pkg, "test")
@@ -125,6 +135,9 @@ func TestImports(t *testing.T) {
 			if own {
 				if !under(from, "cmd") {
 					require.False(t, under(ours, "cmd"), "%s imports %s", s.path, to)
+				}
+				if slices.Contains(core, from) {
+					require.Contains(t, core, ours, "%s is in the core, but imports %s", s.path, to)
 				}
 				if !isTestHelper(from) {
 					require.False(t, isTestHelper(ours), "%s imports the test helper %s", s.path, to)

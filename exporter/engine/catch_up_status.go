@@ -9,7 +9,6 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -48,8 +47,6 @@ type Status struct {
 	Lost             uint64           // number of messages that the broker lost after they had been applied or scraped
 	Mismatch         *stream.Mismatch // set in PhaseMismatch
 	Advice           []stream.Advice  // problems found by the last check of the stream's settings; must not be modified
-	DoubleCounted    []string         // bots whose chats arrived both as traces and as events within the last hour
-	ClockWarnings    []string         // a warning for each bot that sent implausible timestamps within the last hour
 	CheckpointFailed bool             // whether the last attempt to write a checkpoint failed
 	AllRejected      bool             // whether the engine has caught up and all recent events were invalid
 	HasMapping       bool             // whether a mapping translates the messages
@@ -152,8 +149,6 @@ func (e *Engine) statusLocked() Status {
 	s.FirstMessageTime = e.firstMessageTime()
 	s.Samples = e.set.Samples()
 	s.LastEvent = e.applied.lastEvent.Time
-	s.DoubleCounted = e.mistakes.Bots(mistakes.CountedTwice, e.set.Clock())
-	s.ClockWarnings = e.mistakes.Warnings(mistakes.Timestamps, e.set.Clock())
 	s.Last = max(s.Last, s.Position.Seq)
 	s.CheckpointFailed = e.checkpointer.unsaved.Load()
 	s.AllRejected = s.CaughtUp && e.allRejected()

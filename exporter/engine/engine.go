@@ -11,11 +11,10 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/mapping"
-	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
-	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -56,8 +55,7 @@ type Engine struct {
 	applied         appliedHistory
 	rejects         rejectHistory
 	rejectionRun    rejectionRun
-	mistakes        *mistakes.Detector
-	traceSummaries  tracesummary.Board
+	observer        Observer
 	gaugesOmitted   bool // whether the engine has warned that gauges do not fit into a scrape
 	// requiredCount is the number of messages that must have been applied before KPIs are served. It is
 	// normally the number that the last scrape included, so that no counter appears to decrease
@@ -80,7 +78,7 @@ func New(cfg config.Config, store Store, log *slog.Logger) (*Engine, error) {
 	e := &Engine{
 		cfg: cfg, store: store, log: log, settingsSaved: true,
 		set:      collectors.New(cfg.KPIs),
-		mistakes: mistakes.NewDetector(log),
+		observer: noObserver{},
 		status:   Status{Phase: PhaseConnecting},
 		digests:  digester{every: digestInterval, pauseFactor: digestPauseFactor},
 	}
@@ -224,25 +222,17 @@ func (e *Engine) applyEvent(m *stream.Message, result *mapping.Result) collector
 		e.rejects.add(m, *result.Reject, e.log)
 		e.rejectionRun.length++
 		e.warnIfMappingIsNeeded(result.Reject)
-		e.mistakes.ObserveRejected(result.Reject, result.Misnamed, m.Time)
-	case result.Event.Stray:
-		e.mistakes.ObserveStray(result.Event.Kind, m.Time)
-	case result.Event.IsTick():
-		e.traceSummaries.AddMessage(m.Header, m.Time)
-	default:
+	case !result.Event.Stray && !result.Event.IsTick():
 		e.rejectionRun = rejectionRun{afterValid: true}
 		if e.partition != nil {
 			e.partition.check(m, &result.Event)
 		}
 	}
-	if disposition != collectors.Counted {
-		return disposition
+	var fact *session.Fact
+	if disposition == collectors.Counted {
+		fact = e.set.LastFact()
 	}
-	e.mistakes.Observe(&result.Event, result.Misnamed, m.Time, &e.active.KPIs.Session)
-	e.mistakes.ObserveFact(e.set.LastFact())
-	if mistakes.IsChatEvent(&result.Event) {
-		e.traceSummaries.AddChatEvent(result.Event.Bot)
-	}
+	e.observer.Observe(m, result, fact, &e.active)
 	return disposition
 }
 

@@ -7,7 +7,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
-	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -54,7 +53,7 @@ func (e *Engine) prepareReopening() {
 		at = stream.Position{Epoch: at.Epoch + 1}
 		e.set = collectors.New(e.cfg.KPIs)
 		e.recorder = history.NewRecorder(e.set, e.cfg.KPIs.Session.Location)
-		e.mistakes = mistakes.NewDetector(e.log)
+		e.observer.Reset()
 		e.applied = appliedHistory{}
 		e.rejects = rejectHistory{}
 		e.rejectionRun = rejectionRun{}

@@ -25,6 +25,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/watcher"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/enginetest"
@@ -96,9 +97,8 @@ func run(t testing.TB, s *enginetest.Source, store engine.Store, change ...func(
 	log := slog.New(slog.NewTextHandler(r.log, nil))
 	r.Engine, err = engine.New(cfg, store, log)
 	require.NoError(t, err)
-	r.handler = Handler(r, Options{
-		Log: log, Reload: func() (string, error) { return "", r.reload() }, StatusPage: statuspage.New(r.Engine, statuspage.Options{}),
-	})
+	page := statuspage.New(r.Engine, watcher.New(r.Engine, log), statuspage.Options{})
+	r.handler = Handler(r, Options{Log: log, Reload: func() (string, error) { return "", r.reload() }, StatusPage: page})
 	server := httptest.NewServer(r.handler)
 	r.url = server.URL
 	enginetest.Run(t, r.Engine, s)

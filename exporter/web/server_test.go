@@ -292,8 +292,9 @@ func TestReloadEndpointChecksMethodAndOrigin(t *testing.T) {
 // alone is not enough.
 func TestReloadRejectsUntrustedHost(t *testing.T) {
 	asked := 0
-	h := Handler(idleEngine(t), Options{StatusPage: &statuspage.Page{},
-		Log: slog.New(slog.DiscardHandler), Reload: func() (string, error) { asked++; return "limits.bots: 100 -> 7", nil }, ReloadHosts: []string{"Metrics.example.org"},
+	h := Handler(idleEngine(t), Options{
+		StatusPage: &statuspage.Page{},
+		Log:        slog.New(slog.DiscardHandler), Reload: func() (string, error) { asked++; return "limits.bots: 100 -> 7", nil }, ReloadHosts: []string{"Metrics.example.org"},
 	})
 	for host, want := range map[string]int{
 		"127.0.0.1":                  http.StatusOK,

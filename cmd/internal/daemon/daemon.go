@@ -22,6 +22,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/watcher"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
@@ -40,6 +41,7 @@ type daemon struct {
 	broker        *embedded.Server             // the embedded server, once it runs
 	onBroker      func(*embedded.Server) error // called when the embedded server is up, before the stream is read; may be nil
 	onReady       func()                       // called once the engine has caught up; may be nil
+	watcher       *watcher.Watcher             // watches the events that the engine applies
 	finder        *causes.Finder               // nil if the search for causes is off
 	nats          jetstream.Config
 	source        jetstream.Options
@@ -170,6 +172,7 @@ func (d *daemon) restoreEngine() (*engine.Engine, *storage.Store, error) {
 		err = addOwnershipHint(err, d.storagePath, os.Getuid())
 		return nil, nil, errors.Join(err, store.Close())
 	}
+	d.watcher = watcher.New(eng, d.log.Logger)
 	for _, reason := range damaged {
 		eng.CheckpointRejected(reason)
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/watcher"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -133,6 +134,7 @@ func (d testDaemon) newEngine(t testing.TB) (*engine.Engine, *storage.Store) {
 	require.NoError(t, d.loadKey())
 	eng, err := engine.New(d.cfg, store, d.log.Logger)
 	require.NoError(t, err)
+	d.watcher = watcher.New(eng, d.log.Logger)
 	return eng, store
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/watcher"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -20,11 +21,12 @@ const pollInterval = 20 * time.Millisecond
 
 // historyReports calculates reports from the history that the engine records.
 type historyReports struct {
-	engine *engine.Engine
-	dir    string // the directory of the checkpoints
-	stream *streamReader
-	fill   *historyFill
-	log    *slog.Logger
+	engine  *engine.Engine
+	watcher *watcher.Watcher
+	dir     string // the directory of the checkpoints
+	stream  *streamReader
+	fill    *historyFill
+	log     *slog.Logger
 }
 
 // onlyForStoredEvents wraps the builder of why commands. That command reads the stream, so the result has no command
@@ -69,7 +71,7 @@ func (h *historyReports) read(ctx context.Context, o report.Options, progress fu
 		}
 		h.log.Info("failed to replay the stream for a report; using the history, which is less precise for this period", "err", err)
 	}
-	o.Traces = h.engine.TraceReports()
+	o.Traces = h.watcher.TraceReports()
 	return report.Make(ctx, source, o)
 }
 

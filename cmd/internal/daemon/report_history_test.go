@@ -125,7 +125,7 @@ func TestReportsWarnAboutAPartitionAndAStoppedEngine(t *testing.T) {
 	require.ErrorIs(t, err, syscall.ENOTDIR)
 
 	reader := parseDaemon(t, startStream(t, 2, 1).flags()...).newStreamReader(eng)
-	reports := &historyReports{engine: eng, dir: t.TempDir(), stream: reader}
+	reports := &historyReports{engine: eng, watcher: d.watcher, dir: t.TempDir(), stream: reader}
 	text := reportText(t, reportpage.Config{Make: reports.read}, periodOptions(t, "3d", ""), ignoreProgress)
 	assert.Equal(t, 2, strings.Count(text, partial), "in the CSV file and on the page")
 }

@@ -69,7 +69,7 @@ func (d *daemon) reportConfig(eng *engine.Engine, store engine.Store) (reportpag
 	}
 	if source := d.report.prometheusSource(d.log.WarnConfig); source != nil {
 		c.Make = func(ctx context.Context, o report.Options, _ func(done, all uint64)) (*report.Report, error) {
-			o.Traces = eng.TraceReports()
+			o.Traces = d.watcher.TraceReports()
 			o.OperatorTimeout = session.OperatorTimeout
 			r, err := report.Make(ctx, source, o)
 			if err == nil {
@@ -79,7 +79,7 @@ func (d *daemon) reportConfig(eng *engine.Engine, store engine.Store) (reportpag
 		}
 		return c, nil
 	}
-	h := &historyReports{engine: eng, dir: cli.CheckpointDir(d.storagePath), stream: d.newStreamReader(eng), log: d.log.Logger}
+	h := &historyReports{engine: eng, watcher: d.watcher, dir: cli.CheckpointDir(d.storagePath), stream: d.newStreamReader(eng), log: d.log.Logger}
 	h.fill = newHistoryFill(eng, store, h.stream, h.log)
 	c.Make = h.make
 	c.Why = h.onlyForStoredEvents(c.Why)

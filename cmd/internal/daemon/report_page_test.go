@@ -15,6 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/watcher"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
@@ -60,7 +61,7 @@ func TestReplayForAReportIsLimited(t *testing.T) {
 		period, err := report.ParsePeriod(from, "", time.Now().Add(time.Second), time.UTC)
 		require.NoError(t, err)
 		stream := &streamReader{eng, jetstream.Config{Embedded: server}, jetstream.Options{Stream: "EVENTS"}, limit}
-		h := historyReports{eng, dir, stream, newHistoryFill(eng, store, stream, log), log}
+		h := historyReports{eng, watcher.New(eng, log), dir, stream, newHistoryFill(eng, store, stream, log), log}
 		require.NoError(t, h.waitForEvents(t.Context(), func(_, _ uint64) {}))
 		r, err := h.make(t.Context(), report.Options{Period: period}, func(done, _ uint64) { read = done })
 		require.NoError(t, err)

@@ -54,7 +54,7 @@ func (d *daemon) configurePages(eng *engine.Engine, store engine.Store) (fill *h
 	}
 	d.webOptions.Log = d.log.Logger
 	d.webOptions.Receiver = o.Receiver
-	d.webOptions.StatusPage = statuspage.New(eng, *o)
+	d.webOptions.StatusPage = statuspage.New(eng, d.watcher, *o)
 	if d.httpReload {
 		d.webOptions.Reload = func() (string, error) { return d.reloadConfig(eng) }
 	}

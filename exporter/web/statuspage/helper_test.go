@@ -11,6 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/watcher"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/enginetest"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
@@ -32,7 +33,7 @@ func run(t *testing.T, o Options, messages ...stream.Message) *testServer {
 	require.NoError(t, cfg.Set("limits.bots", "100"))
 	e, err := engine.New(cfg, enginetest.Store{}, log)
 	require.NoError(t, err)
-	handler := web.Handler(e, web.Options{Log: log, StatusPage: New(e, o)})
+	handler := web.Handler(e, web.Options{Log: log, StatusPage: New(e, watcher.New(e, log), o)})
 	enginetest.Run(t, e, enginetest.NewSource(messages...))
 	return &testServer{e, t, handler}
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/watcher"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
@@ -67,8 +68,8 @@ type statusPageData struct {
 	DoubleCountFix   string // advice for chats that are counted twice
 	RejectedRequests string // summary of the requests that the HTTP receiver rejected for a bad token or path
 	Warnings         []string
-	Mistakes         []string // likely mistakes in recent events, as complete sentences
-	SpanSummary      string   // state of the receiver's span stream; empty if it is not in use
+	Mistakes         watcher.Findings
+	SpanSummary      string // state of the receiver's span stream; empty if it is not in use
 
 	Services     []tracesummary.Report // what the receivers have found in the traces of each service
 	MoreServices int                   // number of services that are not listed
@@ -90,22 +91,23 @@ type dashboardLink struct{ Title, URL string }
 // Page implements web.StatusPage.
 type Page struct {
 	engine     *engine.Engine
+	watcher    *watcher.Watcher
 	options    Options
 	modules    []*collectors.Module
 	dashboards []dashboardLink
 }
 
 // New returns the status page of an engine.
-func New(e *engine.Engine, o Options) *Page {
+func New(e *engine.Engine, w *watcher.Watcher, o Options) *Page {
 	modules := collectors.Catalog()
-	return &Page{engine: e, options: o, modules: modules, dashboards: dashboardLinks(modules, o.Grafana)}
+	return &Page{engine: e, watcher: w, options: o, modules: modules, dashboards: dashboardLinks(modules, o.Grafana)}
 }
 
 // HTML writes the status page, which shows the exporter's health, a row for each bot and any problems with the input.
 func (p *Page) HTML(w io.Writer, status engine.Status, kpis []metric.Family) error {
 	o := p.options
 	data := statusPageData{Status: status, Version: versionString(), Now: time.Now(), DoubleCountFix: mistakes.DoubleCountHint,
-		Mistakes: p.engine.EventMistakes(), HasReport: o.HasReport, Dashboards: p.dashboards}
+		Mistakes: p.watcher.Findings(), HasReport: o.HasReport, Dashboards: p.dashboards}
 	data.AllRejectedFix = engine.AllRejectedRemedy(status.HasMapping)
 	data.Receiver = o.Receiver
 	data.SendCommand = o.SendCommand
@@ -120,7 +122,7 @@ func (p *Page) HTML(w io.Writer, status engine.Status, kpis []metric.Family) err
 	if o.SpanSummary != nil {
 		data.SpanSummary = o.SpanSummary()
 	}
-	services := p.engine.TraceReports()
+	services := p.watcher.TraceReports()
 	data.Services = services[:min(len(services), maxListedServices)]
 	data.MoreServices = len(services) - len(data.Services)
 	data.Ready, data.Reason = status.Ready()
@@ -133,7 +135,7 @@ func (p *Page) HTML(w io.Writer, status engine.Status, kpis []metric.Family) err
 		data.RejectReasons = recentRejectReasons(data.Rejects, status.Clock)
 		data.Incidents = newIncidentSection(p.engine, kpis, data.Now, o)
 		var err error
-		if data.Bots, err = newBotTable(kpis, p.engine.BotProblems(), services, data.Now, o.Windows); err != nil {
+		if data.Bots, err = newBotTable(kpis, data.Mistakes.ByBot, services, data.Now, o.Windows); err != nil {
 			return err
 		}
 		if err := data.summarizeModules(p.modules, kpis, o.Windows); err != nil {

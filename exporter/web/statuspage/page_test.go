@@ -22,6 +22,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/watcher"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/enginetest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
@@ -80,6 +81,7 @@ func TestStatusPageAndKPIsMatchGoldenFile(t *testing.T) {
 		cfg.KPIs.Session.Windows = []time.Duration{time.Hour, 30 * time.Hour}
 		e, err := engine.New(cfg, enginetest.Store{Err: errors.New("the disk is full")}, slog.New(slog.DiscardHandler))
 		require.NoError(t, err)
+		w := watcher.New(e, slog.New(slog.DiscardHandler))
 		ctx, end := context.WithCancel(t.Context())
 		done := make(chan error, 1)
 		go func() { done <- e.Run(ctx, s) }()
@@ -91,7 +93,7 @@ func TestStatusPageAndKPIsMatchGoldenFile(t *testing.T) {
 		synctest.Wait()
 
 		grafana, _ := url.Parse("https://example.org/grafana/")
-		statusPage := New(e, Options{
+		statusPage := New(e, w, Options{
 			SettingFlags: []string{"--time.zone=Asia/Tokyo"}, ReportFlags: []string{"--storage.path=/data"},
 			Grafana: grafana, Windows: cfg.KPIs.Session.Windows, ConnectionFlags: []string{"--nats.url=nats://n", "--nats.stream=S"},
 		})
