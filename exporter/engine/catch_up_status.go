@@ -60,7 +60,6 @@ type Status struct {
 	replaySince     time.Time
 	replayFrom      uint64    // the engine's sequence number when it started catching up
 	loggedAt        time.Time // when progress was last logged
-	watermarkSeq    uint64    // sequence number of the last scrape, as known when the stream was opened
 	shortfallLogged bool      // whether the engine has warned that the stream lacks messages that were scraped
 }
 
@@ -193,16 +192,10 @@ func (e *Engine) streamOpened(info stream.Info, stop context.CancelCauseFunc) {
 	if !e.settingsSaved {
 		e.checkpointer.trigger() // a recount could not be saved before its stream was known
 	}
-	if len(info.Subjects) > 0 {
-		e.dropEstimatedCount(e.position)
-	}
-	watermark := e.watermarkIn(e.position)
-	s.watermarkSeq = watermark.Seq
-	e.requiredCount = max(e.requiredCount, watermark.Count)
-	if e.requiredCount > 0 && !s.CaughtUp {
+	e.gate.streamOpened(e.position, len(info.Subjects) > 0)
+	if e.gate.hasRequirement() && !s.CaughtUp {
 		s.LastScrapeTime = e.set.Clock() // applyBatch advances LastScrapeTime as it replays messages up to the last scrape
 	}
-	e.dropForeignWatermark(e.position)
 	s.stream = info
 	s.Mismatch = nil
 	s.Reason = ""
@@ -216,7 +209,7 @@ func (e *Engine) streamOpened(info stream.Info, stop context.CancelCauseFunc) {
 	switch {
 	case s.CaughtUp:
 	case s.target == 0:
-		s.target = max(info.Last, watermark.Seq)
+		s.target = max(info.Last, e.gate.scrapedSeq)
 		s.replaySince = time.Now()
 		s.replayFrom = e.position.Seq
 	// The stream may now end before the catch-up target. Lower the target only if the stream is not
@@ -247,7 +240,7 @@ func (e *Engine) updateCatchUp(pending uint64) {
 	s := &e.status
 	seq := e.position.Seq
 	e.stopWaitingForIgnored(e.readToSeq())
-	owed := e.behindWatermark()
+	owed := e.gate.owed(e.position)
 	s.Pending = pending
 	ended := e.readToSeq() >= s.target
 	reached := ended && owed == 0
@@ -260,7 +253,7 @@ func (e *Engine) updateCatchUp(pending uint64) {
 	if !s.CaughtUp && reached && e.settingsSaved {
 		s.CaughtUp = true
 		s.Remaining = 0
-		e.requiredCount = 0
+		e.gate.release()
 		e.checkpointer.trigger() // save now, so that these messages need not be replayed again after a crash
 		e.log.Info("caught up", "sequence", seq, "messages", seq-min(s.replayFrom, seq), "took",
 			time.Since(s.replaySince).Round(time.Millisecond))

@@ -14,7 +14,7 @@
 //     after the last message in the state.
 //   - KPIs are withheld from scrapes until the engine has caught up. It must have applied every
 //     message that was in the stream at startup. It must also have reached the scrape watermark,
-//     which is the persisted position of the last scrape.
+//     which is the persisted position of the last scrape. The type scrapeGate keeps track of that.
 //   - Messages from a stream other than the checkpoint's stream are applied only if the
 //     --on-stream-mismatch policy allows it.
 package engine

@@ -11,10 +11,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
-	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -28,7 +26,7 @@ type Engine struct {
 	metrics      *selfMetrics
 	partition    *partitionCheck // used only by the goroutine that applies messages; nil if the stream is not partitioned
 	checkpointer *checkpointer
-	watermark    scrapeWatermark
+	gate         scrapeGate
 	digests      digester
 	// tailMissingSince is the time at which a replicated stream was first seen to lack its newest
 	// messages. It is zero if no messages are missing.
@@ -56,16 +54,12 @@ type Engine struct {
 	rejects         rejectHistory
 	rejectionRun    rejectionRun
 	observer        Observer
-	gaugesOmitted   bool // whether the engine has warned that gauges do not fit into a scrape
-	// requiredCount is the number of messages that must have been applied before KPIs are served. It is
-	// normally the number that the last scrape included, so that no counter appears to decrease
-	// after a restart.
-	requiredCount  uint64
-	lost           uint64    // number of messages that the broker lost after they had been applied or scraped
-	earlyDeletions uint64    // how many of the missing messages ahead were deleted before the first start
-	drainedAtStart uint64    // the value of status.drainedToSeq in the checkpoint
-	possibleLossAt time.Time // when the stream last dropped unread messages that may have matched the filter
-	status         Status
+	gaugesOmitted   bool      // whether the engine has warned that gauges do not fit into a scrape
+	lost            uint64    // number of messages that the broker lost after they had been applied or scraped
+	earlyDeletions  uint64    // how many of the missing messages ahead were deleted before the first start
+	drainedAtStart  uint64    // the value of status.drainedToSeq in the checkpoint
+	possibleLossAt  time.Time // when the stream last dropped unread messages that may have matched the filter
+	status          Status
 }
 
 // New returns an Engine that continues from the newest checkpoint in the store. It fails if that
@@ -131,7 +125,7 @@ func (e *Engine) restore() error {
 	e.drainedAtStart = cp.number(drainedSection)
 	e.position = cp.Position
 	e.lost = cp.Lost
-	e.requiredCount = cp.Count + max(cp.Gate, cp.Seq) - cp.Seq
+	e.gate.restore(cp)
 	e.applied.restore(cp.History)
 	e.checkpointer.restored(cp, readCounters(e.set), e.recorder.Finished())
 	e.log.Info("restored checkpoint", "stream", cp.Stream, "sequence", cp.Seq, "epoch", cp.Epoch)
@@ -143,97 +137,6 @@ func (e *Engine) activate(c config.Config) {
 	e.active = c
 	e.fingerprint = c.Fingerprint()
 	e.decoderConfig.Store(&c)
-}
-
-// applyBatch applies a batch of messages. It holds the lock throughout, so that the state and the
-// position change atomically.
-func (e *Engine) applyBatch(b *decodedBatch) {
-	start := time.Now()
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	finishedDays := len(e.recorder.Finished())
-	for i := range b.Messages {
-		m := &b.Messages[i]
-		if m.Seq <= e.position.Seq {
-			e.metrics.redelivered.Inc()
-			continue
-		}
-		e.stopWaitingForIgnored(m.Seq - 1)
-		if e.settingsPending && e.hasReplayed(m.Seq-1) {
-			e.applyPendingSettings()
-		}
-		if e.reopening {
-			return
-		}
-		if e.keepsMapping() && e.hasReplayed(m.Seq-1) && e.isOwnEvent(m) {
-			e.dropMapping()
-		}
-		if m.Seq > e.digests.next { // the next state digest was due in a gap before this message, so compute it now
-			e.digests.compute(m.Seq-1, e.set, e.status.CaughtUp)
-		}
-		e.countLost(m.Seq - e.position.Seq - 1)
-		e.noteDropped(min(m.Seq, e.status.firstSeq))
-		e.applyMessage(m, e.decodeNext(b, i))
-		if m.Seq <= e.status.watermarkSeq {
-			e.status.LastScrapeTime = e.set.Clock()
-		}
-		if m.Seq == e.digests.next {
-			e.digests.compute(m.Seq, e.set, e.status.CaughtUp)
-		}
-	}
-	e.recordProgress(b.Batch)
-	e.warnIfGaugesOmitted()
-	e.checkpointer.applied(e.position.Seq)
-	if e.status.CaughtUp && len(e.recorder.Finished()) > finishedDays {
-		e.checkpointer.trigger() // Scheduled reports read the finished day from disk soon after midnight.
-	}
-	e.metrics.batchDuration.Observe(time.Since(start).Seconds())
-}
-
-func (e *Engine) applyMessage(m *stream.Message, decoded *decodedMessage) {
-	counted := false
-	for i := range decoded.results {
-		if e.applyEvent(m, &decoded.results[i]) == collectors.Counted {
-			counted = true
-		}
-	}
-	if !counted && e.behindWatermark() > 0 && m.Seq > e.status.watermarkSeq {
-		// The stream has lost messages that a scrape included, and KPIs are withheld until as many
-		// new events have been counted. This message added nothing to the counters, so wait for one
-		// more message.
-		e.requiredCount++
-	}
-	e.position.Applied = decoded.applied
-	e.position.Count = e.applied.count + 1
-	e.applied.add(e.position.Applied)
-}
-
-// applyEvent applies one of the events of a message.
-func (e *Engine) applyEvent(m *stream.Message, result *mapping.Result) collectors.Disposition {
-	if e.set.Clock() == 0 && e.status.stream.First > 1 {
-		e.recorder.StartsLate(m.Time)
-	}
-	disposition := e.set.Apply(m.Time, &result.Event, result.Reject)
-	if result.Reject == nil {
-		result.Reject = result.Event.Incomplete()
-	}
-	switch {
-	case result.Reject != nil:
-		e.rejects.add(m, *result.Reject, e.log)
-		e.rejectionRun.length++
-		e.warnIfMappingIsNeeded(result.Reject)
-	case !result.Event.Stray && !result.Event.IsTick():
-		e.rejectionRun = rejectionRun{afterValid: true}
-		if e.partition != nil {
-			e.partition.check(m, &result.Event)
-		}
-	}
-	var fact *session.Fact
-	if disposition == collectors.Counted {
-		fact = e.set.LastFact()
-	}
-	e.observer.Observe(m, result, fact, &e.active)
-	return disposition
 }
 
 // Position returns the position of the last message applied.
@@ -270,7 +173,7 @@ func (e *Engine) snapshotCheckpoint(since *counterSnapshot) (*Checkpoint, *count
 	defer e.mu.Unlock()
 	now := readCounters(e.set)
 	cp := &Checkpoint{
-		Position: e.position, Fingerprint: e.fingerprint, KeyID: e.cfg.KeyID, Gate: e.position.Seq + e.behindWatermark(), Lost: e.lost,
+		Position: e.position, Fingerprint: e.fingerprint, KeyID: e.cfg.KeyID, Gate: e.gate.save(e.position), Lost: e.lost,
 		Sections: append(e.set.Sections(), e.recorder.Section()), History: e.applied.list(), days: e.recorder.Finished(),
 	}
 	cp.addNumber(earlyDeletionsSection, e.earlyDeletions)

@@ -108,7 +108,7 @@ func (e *Engine) checkStream(ctx context.Context, c *progressChecks) error {
 	// Read the position of the last scrape before asking the broker where the stream ends. In the
 	// opposite order, a scrape in between could include messages beyond the reported end, and those
 	// messages would seem to be lost.
-	watermark := e.watermarkIn(at).Seq
+	watermark := e.gate.watermarkIn(at).Seq
 	info, err := e.source.Check(ctx, at)
 	if err == nil {
 		err = checkCoversWatermark(info, watermark)

@@ -48,7 +48,7 @@ func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 		err = info.FilterChange // the administrator has asked for a recount
 	}
 	if err == nil {
-		err = checkCoversWatermark(info, e.watermarkIn(at).Seq)
+		err = checkCoversWatermark(info, e.gate.watermarkIn(at).Seq)
 	}
 	if err == nil && info.LastAppliedMissing {
 		err = e.verifyHistory(ctx, info)

@@ -7,7 +7,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
-	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // hasPendingSettings reports whether the checkpoint's settings or subject filter still have to be replaced.
@@ -46,23 +45,26 @@ func (e *Engine) prepareReopening() {
 		return
 	}
 	e.reopening = false
-	at := e.position
-	at.Subjects = e.status.stream.Filter
 	if e.needsRecount() {
-		e.log.Info("no event has been counted yet; reading the stream from its start")
-		at = stream.Position{Epoch: at.Epoch + 1}
-		e.set = collectors.New(e.cfg.KPIs)
-		e.recorder = history.NewRecorder(e.set, e.cfg.KPIs.Session.Location)
-		e.observer.Reset()
-		e.applied = appliedHistory{}
-		e.rejects = rejectHistory{}
-		e.rejectionRun = rejectionRun{}
-		e.requiredCount = 0
-		e.status.LastScrapeTime = 0
+		e.recount()
+	} else {
+		at := e.position
+		at.Subjects = e.status.stream.Filter
+		e.restartAt(at)
 	}
-	e.restartAt(at)
 	e.switchSettings(e.cfg)
 	e.status.Phase = PhaseConnecting // the checkpoint must not end the catch-up before the source is open
+}
+
+// recount starts again with an empty state, and forgets what the previous mapping has rejected.
+func (e *Engine) recount() {
+	e.log.Info("no event has been counted yet; reading the stream from its start")
+	e.discardCounts(collectors.New(e.cfg.KPIs))
+	e.recorder = history.NewRecorder(e.set, e.cfg.KPIs.Session.Location)
+	e.observer.Reset()
+	e.rejects = rejectHistory{}
+	e.rejectionRun = rejectionRun{}
+	e.restartAtFirstMessage(e.position.Epoch + 1)
 }
 
 // switchSettings puts the settings into effect, and withholds KPIs until a checkpoint has been written.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -74,7 +75,7 @@ func (e *Engine) adoptRestoredStream(ctx context.Context, m *stream.Mismatch) er
 	e.mu.Unlock()
 	d := divergenceSearch{source: e.source, at: at, applied: applied}
 	d.at.Created = time.Time{}
-	scraped := e.watermarkIn(at).Seq
+	scraped := e.gate.watermarkIn(at).Seq
 	_, v, err := d.compareNewest(ctx)
 	complete := v == same && d.info.Last >= max(at.Seq, scraped)
 	endsWithTicks := lastEvent.Count < at.Count && scraped <= at.Seq
@@ -106,28 +107,38 @@ func (e *Engine) adoptRestoredStream(ctx context.Context, m *stream.Mismatch) er
 func (e *Engine) startOver(m *stream.Mismatch) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	to := stream.Position{Epoch: e.position.Epoch}
+	epoch := e.position.Epoch
 	if e.set.Clock() != 0 {
-		to.Epoch++
+		epoch++
 	}
 	e.log.Warn("switching to another stream", "field", m.Field, "have", m.Have, "want", m.Want)
 	if e.cfg.OnMismatch == config.Reset {
 		e.activate(e.cfg)
-		e.set = e.recorder.Restart(e.cfg.KPIs)
+		e.discardCounts(e.recorder.Restart(e.cfg.KPIs))
 		e.settingsSaved = true
 		e.lost = 0
-		e.requiredCount = 0
 	}
 	e.recorder.Interrupt() // the old stream may have had further messages
+	e.restartAtFirstMessage(epoch)
+}
+
+// restartAtFirstMessage forgets which messages were applied, so that the engine reads whichever stream it opens next from the start.
+func (e *Engine) restartAtFirstMessage(epoch uint64) {
 	e.applied = appliedHistory{}
 	e.status.LastScrapeTime = 0
-	e.restartAt(to)
+	e.restartAt(stream.Position{Epoch: epoch})
+}
+
+// discardCounts replaces the state with an empty one, whose counters need not reach the scraped values.
+func (e *Engine) discardCounts(empty *collectors.Set) {
+	e.set = empty
+	e.gate.release()
 }
 
 // restartAt moves the position to another stream, or back to an earlier message after the broker
 // lost messages. The engine then has to catch up again before it serves KPIs.
 func (e *Engine) restartAt(at stream.Position) {
-	e.requiredCount = at.Count + e.behindWatermark()
+	e.gate.move(e.position, at)
 	e.position = at
 	e.digests.reset()
 	e.status.CaughtUp = false
@@ -176,7 +187,7 @@ func (e *Engine) resumeAfterLostTail(ctx context.Context, m *stream.Mismatch) er
 	at := e.position
 	d := divergenceSearch{source: e.source, at: at, applied: e.applied.list()}
 	e.mu.Unlock()
-	watermark := e.watermarkIn(at)
+	watermark := e.gate.watermarkIn(at)
 	if err := d.find(ctx); err != nil {
 		return fmt.Errorf("%w; failed to resume automatically: %w", m, err)
 	}

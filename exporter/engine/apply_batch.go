@@ -1,0 +1,112 @@
+package engine
+
+import (
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+// applyBatch applies a batch of messages. It holds the lock throughout, so that the state and the
+// position change atomically.
+func (e *Engine) applyBatch(b *decodedBatch) {
+	start := time.Now()
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	finishedDays := len(e.recorder.Finished())
+	for i := range b.Messages {
+		m := &b.Messages[i]
+		if m.Seq <= e.position.Seq {
+			e.metrics.redelivered.Inc()
+			continue
+		}
+		e.switchSettingsBefore(m)
+		if e.reopening {
+			return
+		}
+		e.passGapBefore(m.Seq)
+		e.applyMessage(m, e.decodeNext(b, i))
+	}
+	e.recordProgress(b.Batch)
+	e.warnIfGaugesOmitted()
+	e.checkpointer.applied(e.position.Seq)
+	if e.status.CaughtUp && len(e.recorder.Finished()) > finishedDays {
+		e.checkpointer.trigger() // Scheduled reports read the finished day from disk soon after midnight.
+	}
+	e.metrics.batchDuration.Observe(time.Since(start).Seconds())
+}
+
+// switchSettingsBefore replaces the checkpoint's settings or mapping if no scrape has included the message.
+func (e *Engine) switchSettingsBefore(m *stream.Message) {
+	e.stopWaitingForIgnored(m.Seq - 1)
+	if !e.hasReplayed(m.Seq - 1) {
+		return
+	}
+	if e.settingsPending {
+		e.applyPendingSettings()
+	}
+	if !e.reopening && e.keepsMapping() && e.isOwnEvent(m) {
+		e.dropMapping()
+	}
+}
+
+// passGapBefore accounts for any messages that are missing between the position and the given sequence number.
+func (e *Engine) passGapBefore(seq uint64) {
+	if seq > e.digests.next { // the next state digest was due in the gap
+		e.digests.compute(seq-1, e.set, e.status.CaughtUp)
+	}
+	e.countLost(seq - e.position.Seq - 1)
+	e.noteDropped(min(seq, e.status.firstSeq))
+}
+
+// applyMessage applies the events of a message, and moves the position to it.
+func (e *Engine) applyMessage(m *stream.Message, decoded *decodedMessage) {
+	counted := false
+	for i := range decoded.results {
+		if e.applyEvent(m, &decoded.results[i]) == collectors.Counted {
+			counted = true
+		}
+	}
+	if !counted {
+		e.gate.countedNothing(e.position, m.Seq)
+	}
+	e.position.Applied = decoded.applied
+	e.position.Count = e.applied.count + 1
+	e.applied.add(e.position.Applied)
+	if m.Seq <= e.gate.scrapedSeq {
+		e.status.LastScrapeTime = e.set.Clock()
+	}
+	if m.Seq == e.digests.next {
+		e.digests.compute(m.Seq, e.set, e.status.CaughtUp)
+	}
+}
+
+// applyEvent applies one of the events of a message.
+func (e *Engine) applyEvent(m *stream.Message, result *mapping.Result) collectors.Disposition {
+	if e.set.Clock() == 0 && e.status.stream.First > 1 {
+		e.recorder.StartsLate(m.Time)
+	}
+	disposition := e.set.Apply(m.Time, &result.Event, result.Reject)
+	if result.Reject == nil {
+		result.Reject = result.Event.Incomplete()
+	}
+	switch {
+	case result.Reject != nil:
+		e.rejects.add(m, *result.Reject, e.log)
+		e.rejectionRun.length++
+		e.warnIfMappingIsNeeded(result.Reject)
+	case !result.Event.Stray && !result.Event.IsTick():
+		e.rejectionRun = rejectionRun{afterValid: true}
+		if e.partition != nil {
+			e.partition.check(m, &result.Event)
+		}
+	}
+	var fact *session.Fact
+	if disposition == collectors.Counted {
+		fact = e.set.LastFact()
+	}
+	e.observer.Observe(m, result, fact, &e.active)
+	return disposition
+}
