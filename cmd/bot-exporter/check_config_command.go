@@ -9,6 +9,7 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
 )
 
@@ -34,13 +35,13 @@ func checkConfigCommand(app *kingpin.Application) (string, cli.Command) {
 	}
 	cmd.GetFlag("tokens-file").Hidden()
 	cmd.GetFlag("prices.file").Hidden()
-	return cmd.FullCommand(), func(_ context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(_ context.Context, std console.Stdio) (int, error) {
 		cfg, err := settings.Config(std.Warn)
 		for _, f := range files {
 			err = errors.Join(err, f.check(std.Warn))
 		}
 		if errors.As(err, new(*fs.PathError)) {
-			err = cli.UnreadableError{Err: err}
+			err = console.UnreadableError{Err: err}
 		}
 		if err != nil {
 			return 1, err

@@ -16,6 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
@@ -42,7 +43,7 @@ func inspectCommand(app *kingpin.Application) (string, cli.Command) {
 		"exporter's saved state). It reads all checkpoints in a data directory, or a single checkpoint file or backup.\n\n"+
 		"Exits with 1 if a checkpoint is damaged or cannot be read.")
 	path := addCheckpointPath(cmd)
-	return cmd.FullCommand(), func(_ context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(_ context.Context, std console.Stdio) (int, error) {
 		return eachCheckpoint(path(), func(info storage.Info) { printCheckpoint(std.Out, info) })
 	}
 }
@@ -53,7 +54,7 @@ func verifyCommand(app *kingpin.Application) (string, cli.Command) {
 		"file or backup. It also verifies the files of the report history, and lists those that are damaged.\n\n"+
 		"Exits with 1 if a checkpoint or a history file is damaged or cannot be read.")
 	path := addCheckpointPath(cmd)
-	return cmd.FullCommand(), func(_ context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(_ context.Context, std console.Stdio) (int, error) {
 		var damagedDays []error
 		code, err := eachCheckpoint(path(), func(info storage.Info) {
 			damagedDays = append(damagedDays, info.DamagedDays...)
@@ -93,8 +94,8 @@ func backupCommand(app *kingpin.Application) (string, cli.Command) {
 		"By default, the exporter writes a checkpoint every two minutes, so the backup may lack the newest events. To include all "+
 		"counted events, stop the exporter first. The command prints the checkpoint's position in the stream to standard error.")
 	dir := cmd.Flag("storage.path", "Data directory of the exporter.").Default("data").String()
-	return cmd.FullCommand(), func(_ context.Context, std cli.Stdio) (int, error) {
-		if cli.IsTerminal(std.Out) { // A terminal would corrupt the backup by translating line endings.
+	return cmd.FullCommand(), func(_ context.Context, std console.Stdio) (int, error) {
+		if console.IsTerminal(std.Out) { // A terminal would corrupt the backup by translating line endings.
 			return 2, errors.New("cannot write a backup to a terminal; redirect the output with > backup.tar, and run kubectl exec or " +
 				"docker exec without -t")
 		}
@@ -141,9 +142,9 @@ func restoreCommand(app *kingpin.Application) (string, cli.Command) {
 		"from it at the next start. See deploy/docs/how-to/recovery.md for the full procedure.")
 	file := cmd.Arg("file", "Backup or checkpoint file to restore. Use - for standard input.").Required().String()
 	dir := cmd.Flag("storage.path", "Data directory of the exporter. The exporter must be stopped.").Default("data").String()
-	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		raw := func(r io.Reader) (io.Reader, error) { return r, nil }
-		err := cli.WithInput(ctx, *file, std.In, raw, func(r io.Reader) error {
+		err := console.WithInput(ctx, *file, std.In, raw, func(r io.Reader) error {
 			skipped := func(err error) { printSkipped(std.Err, err) }
 			restored, err := storage.Restore(cli.CheckpointDir(*dir), cmp.Or(*file, "standard input"), r, skipped)
 			if err == nil {
@@ -151,7 +152,7 @@ func restoreCommand(app *kingpin.Application) (string, cli.Command) {
 			}
 			return err
 		})
-		if unreadable := (cli.UnreadableError{}); errors.As(err, &unreadable) {
+		if unreadable := (console.UnreadableError{}); errors.As(err, &unreadable) {
 			// Unwrap the error so that restore exits with code 1. An UnreadableError would make it
 			// exit with 2, like the other commands.
 			err = unreadable.Err

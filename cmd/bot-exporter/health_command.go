@@ -15,6 +15,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
@@ -30,7 +31,7 @@ func healthCommand(app *kingpin.Application) (string, cli.Command) {
 	file := cmd.Flag("http.config.file", "HTTP client configuration file in the Prometheus format. Use it to set basic_auth, or "+
 		"tls_config with ca_file, cert_file, key_file and server_name.").PlaceHolder("FILE").String()
 	timeout := cmd.Flag("timeout", "How long to wait for a response.").Default("3s").Duration()
-	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		target, err := url.Parse(exporterURL(*address))
 		if err != nil || target.Host == "" {
 			return 2, fmt.Errorf("invalid URL %q: expected a URL such as %s", httpclient.StripCredentials(*address), defaultURL)
@@ -61,7 +62,7 @@ func exporterURL(text string) string {
 	return text
 }
 
-func checkHealth(ctx context.Context, client *http.Client, address string, timeout time.Duration, std cli.Stdio) error {
+func checkHealth(ctx context.Context, client *http.Client, address string, timeout time.Duration, std console.Stdio) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, http.NoBody)

@@ -33,6 +33,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/daemon"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
 func main() {
@@ -102,10 +103,10 @@ func run(ctx context.Context, args []string, in io.Reader, out, errOut io.Writer
 	for _, text := range unknownVariables(app, os.Environ()) {
 		fmt.Fprintln(errOut, "bot-exporter:", text)
 	}
-	code, err := byName[name](ctx, cli.Stdio{In: in, Out: out, Err: errOut})
+	code, err := byName[name](ctx, console.Stdio{In: in, Out: out, Err: errOut})
 	if err != nil {
 		fmt.Fprintf(errOut, "bot-exporter: %s%s\n", err, parseUsage(app, args).envSuffix(err.Error()))
-		if errors.As(err, new(cli.UnreadableError)) {
+		if errors.As(err, new(console.UnreadableError)) {
 			return 2
 		}
 		return max(code, 1)

@@ -18,6 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/streams"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -43,7 +44,7 @@ func partitionsCommand(app *kingpin.Application) (string, cli.Command) {
 	create := cmd.Flag("create", "Create the missing streams instead of printing the configuration.").Bool()
 	check := cmd.Flag("check", "Verify that the streams and subject mappings of a running NATS cluster match --count, instead of "+
 		"printing the configuration. The check does not store any messages.").Bool()
-	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		cfg, err := settings.Config(std.Warn)
 		if err != nil && cli.Inherited("BOT_EXPORTER_CONFIG_FILE", *settings.File) {
 			std.Warn(fmt.Sprintf("ignoring BOT_EXPORTER_CONFIG_FILE and using the default events.max_bytes: %s; correct the file or unset "+
@@ -94,7 +95,7 @@ func createPartitions(ctx context.Context, connection jetstream.Config, p *strea
 	}
 	defer nc.Close()
 	names, err := p.Create(ctx, nc)
-	fmt.Fprintf(out, "created %d of %s: %s\n", len(names), cli.Plural(p.Count, "stream"), cmp.Or(strings.Join(names, " "), "none"))
+	fmt.Fprintf(out, "created %d of %s: %s\n", len(names), console.Plural(p.Count, "stream"), cmp.Or(strings.Join(names, " "), "none"))
 	if err != nil || p.Template.MaxAge == 0 {
 		return err
 	}
@@ -126,10 +127,10 @@ func checkPartitions(ctx context.Context, connection jetstream.Config, p *stream
 	}
 	if problems > 0 {
 		return 1, fmt.Errorf("streams and subject mappings are not set up correctly for %s; fix the errors listed above",
-			cli.Plural(p.Count, "partition"))
+			console.Plural(p.Count, "partition"))
 	}
 	fmt.Fprintf(out, "streams and subject mappings are correct for %s; servers checked: %s\n",
-		cli.Plural(p.Count, "partition"), strings.Join(servers, " "))
+		console.Plural(p.Count, "partition"), strings.Join(servers, " "))
 	return 0, nil
 }
 

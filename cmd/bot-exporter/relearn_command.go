@@ -11,6 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
@@ -44,13 +45,13 @@ func relearnCommand(app *kingpin.Application) (string, cli.Command) {
 	filter("tool", "Reset only this tool.", &f.Tool)
 	filter("segment", "Reset only this segment.", &f.Segment)
 	filter("evaluator", "Reset only this evaluator.", &f.Evaluator)
-	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		f.KPI = cmp.Or(kpiOfAlert[f.KPI], f.KPI)
 		return 0, state.withStore(ctx, std, func(cfg config.Config, store *storage.Store, begin func() error) error {
 			r, err := engine.Relearn(cfg, store, f, begin)
 			if err == nil {
-				fmt.Fprintf(std.Out, "reset %s of the bot %q (channels: %s; KPIs: %s) and closed %s\n", cli.Plural(r.Baselines, "baseline"), f.Bot,
-					strings.Join(r.Channels, ", "), strings.Join(r.KPIs, ", "), cli.Plural(r.Incidents, "incident"))
+				fmt.Fprintf(std.Out, "reset %s of the bot %q (channels: %s; KPIs: %s) and closed %s\n", console.Plural(r.Baselines, "baseline"), f.Bot,
+					strings.Join(r.Channels, ", "), strings.Join(r.KPIs, ", "), console.Plural(r.Incidents, "incident"))
 			}
 			return err
 		})

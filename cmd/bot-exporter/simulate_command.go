@@ -13,6 +13,7 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
@@ -51,7 +52,7 @@ func simulateCommand(app *kingpin.Application) (string, cli.Command) {
 		DurationVar(&sim.OutageLength)
 	behavior := addBehaviorFlags(cmd)
 	cmd.Flag("incident", simulate.IncidentHelp).PlaceHolder("KIND@START/LENGTH").SetValue((*simulate.Incidents)(&sim.Incidents))
-	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		sim.Start = time.Now().Add(-time.Minute)
 		sim.NoAI = !*ai
 		if *start != "" {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
@@ -30,7 +31,7 @@ func (f *stateFlags) dir() string { return cli.CheckpointDir(*f.storage) }
 // command as long as nothing has been written. The callback must therefore call begin() before its
 // first write. If ctx is canceled before that call, withStore returns at once and begin() returns
 // an error. If ctx is canceled after it, withStore waits for the callback to finish.
-func (f *stateFlags) withStore(ctx context.Context, std cli.Stdio,
+func (f *stateFlags) withStore(ctx context.Context, std console.Stdio,
 	do func(cfg config.Config, store *storage.Store, begin func() error) error) error {
 	var decided sync.Once
 	begun := false
@@ -59,7 +60,7 @@ func (f *stateFlags) withStore(ctx context.Context, std cli.Stdio,
 	}
 }
 
-func (f *stateFlags) open(std cli.Stdio, do func(config.Config, *storage.Store) error) (err error) {
+func (f *stateFlags) open(std console.Stdio, do func(config.Config, *storage.Store) error) (err error) {
 	cfg, err := f.settings.Config(std.Warn)
 	if err != nil {
 		return err

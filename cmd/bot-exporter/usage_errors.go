@@ -16,6 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/typo"
 	"github.com/bot-exporter/bot-exporter/collectors/event/spelling"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
 // usage holds the parsed arguments and environment. It is used to add detail to kingpin's error
@@ -114,7 +115,7 @@ func (u usage) guessIntent() string {
 			}
 		}
 	case inputFile.MatchString(u.args[0]):
-		return "report " + cli.ShellQuote(u.args[0])
+		return "report " + console.ShellQuote(u.args[0])
 	}
 	return commandSynonyms[u.args[0]]
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/textinput"
@@ -45,10 +46,10 @@ func eraseCommand(app *kingpin.Application) (string, cli.Command) {
 		"channels.").PlaceHolder("NAME").Strings()
 	ids := cmd.Flag("user-file", "File that lists the user IDs to erase, one per line. Use - for standard input. IDs are not accepted "+
 		"as arguments, because other people on the machine could see them in the process list.").Default("-").String()
-	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		var users []engine.UserRef
 		var lines [][]string // for each input line, the spellings of its user ID
-		err := cli.WithTextInput(ctx, *ids, std.In, func(r io.Reader) error {
+		err := console.WithTextInput(ctx, *ids, std.In, func(r io.Reader) error {
 			text, err := io.ReadAll(r)
 			for line := range strings.SplitSeq(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), "\n") {
 				lines = append(lines, spellings(line))
@@ -80,8 +81,8 @@ func eraseCommand(app *kingpin.Application) (string, cli.Command) {
 			if err == nil && erased.Any() {
 				fmt.Fprintf(std.Out, "erased %s (one per channel, device and browser), %s (last device and browser) and %s for today; "+
 					"removed the user from %s\n",
-					cli.Plural(erased.Users, "user record"), cli.Plural(erased.Persons, "person record"),
-					cli.Plural(erased.Days, "message count"), cli.Plural(erased.Chats, "open chat"))
+					console.Plural(erased.Users, "user record"), console.Plural(erased.Persons, "person record"),
+					console.Plural(erased.Days, "message count"), console.Plural(erased.Chats, "open chat"))
 			}
 			if missing := notFound(lines, users); err == nil && missing != "" {
 				noun := "line"
@@ -148,7 +149,7 @@ func rekeyCommand(app *kingpin.Application) (string, cli.Command) {
 		"procedure.")
 	state := addStateFlags(cmd)
 	keyFile := addKeyFlag(cmd, "Specify the new key here. By default, a new key is generated in the data directory.")
-	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		return 0, state.withStore(ctx, std, func(cfg config.Config, store *storage.Store, begin func() error) error {
 			id, err := engine.Rekey(cfg, store, func() (key [16]byte, id string, err error) {
 				if err = begin(); err != nil {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
@@ -127,7 +128,7 @@ func TestUsersCommandsAreInterruptibleUntilTheyWrite(t *testing.T) {
 	f := &stateFlags{settings: &cli.SettingFlags{File: &none}, storage: &dir}
 	ctx, stop := context.WithCancelCause(t.Context())
 	late, ended := make(chan struct{}), make(chan error)
-	err := f.withStore(ctx, cli.Stdio{}, func(_ config.Config, _ *storage.Store, begin func() error) error {
+	err := f.withStore(ctx, console.Stdio{}, func(_ config.Config, _ *storage.Store, begin func() error) error {
 		stop(errors.New("interrupted"))
 		<-late
 		ended <- begin()
@@ -141,7 +142,7 @@ func TestUsersCommandsAreInterruptibleUntilTheyWrite(t *testing.T) {
 	require.NoError(t, os.Mkdir(cli.CheckpointDir(other), 0o700))
 	f.storage = &other
 	ctx, stop = context.WithCancelCause(t.Context())
-	require.NoError(t, f.withStore(ctx, cli.Stdio{}, func(_ config.Config, _ *storage.Store, begin func() error) error {
+	require.NoError(t, f.withStore(ctx, console.Stdio{}, func(_ config.Config, _ *storage.Store, begin func() error) error {
 		defer stop(errors.New("interrupted"))
 		return begin()
 	}))

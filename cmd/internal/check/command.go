@@ -23,6 +23,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
@@ -73,7 +74,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		"Show the effect of each event, such as opening a chat or replying to the user. Also list likely mistakes and the dashboard "+
 			"panels that would stay empty.").Bool()
 	traceSettings := addTraceFlags(cmd)
-	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		cfg, err := settings.Config(std.Warn)
 		broker.InheritStream(settings)
 		source, natsErr := broker.SourceOptionsFor(cfg)
@@ -180,7 +181,7 @@ func (c *checker) run(w io.Writer, format string, check func() error) error {
 		return errors.Join(err, c.json.write(w, c.summaryJSON(err)))
 	}
 	c.out = w
-	c.abbreviate = cli.IsTerminal(w) || c.trial != nil
+	c.abbreviate = console.IsTerminal(w) || c.trial != nil
 	if err := check(); err != nil {
 		return err
 	}

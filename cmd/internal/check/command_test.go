@@ -13,11 +13,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check/emptypanels"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/eventfile"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
@@ -31,7 +31,7 @@ func transcript(t *testing.T, stdin, args, pattern string) string {
 	_, err := app.Parse(strings.Fields("check " + args))
 	require.NoError(t, err)
 	var stdout, stderr, text strings.Builder
-	code, err := command(t.Context(), cli.Stdio{In: strings.NewReader(stdin), Out: &stdout, Err: &stderr})
+	code, err := command(t.Context(), console.Stdio{In: strings.NewReader(stdin), Out: &stdout, Err: &stderr})
 	filter := regexp.MustCompile(pattern)
 	for line := range strings.Lines(stdout.String()) {
 		if filter.MatchString(line) {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -16,8 +16,8 @@ import (
 // checkFile checks a file of traces, a chat log or a file of events. It shows the progress if standard error is a terminal.
 func (c *checker) checkFile(ctx context.Context, file *inputfile.File, stderr io.Writer) error {
 	defer file.Close()
-	if file.IsRegular() && cli.IsTerminal(stderr) {
-		if out := c.out; cli.IsTerminal(out) {
+	if file.IsRegular() && console.IsTerminal(stderr) {
+		if out := c.out; console.IsTerminal(out) {
 			c.out = lineEraser{out}
 			defer func() { c.out = out }()
 		}

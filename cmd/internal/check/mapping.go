@@ -10,10 +10,10 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/eventfile"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -197,9 +197,9 @@ func (t *mappingTrial) sortedSubjects() []*subjectTally {
 func (c *checker) printTrial() {
 	t := c.trial
 	if len(t.types) == 0 {
-		c.printLine("The mapping yielded no valid events for %s.", cli.Plural(t.messages, "message"))
+		c.printLine("The mapping yielded no valid events for %s.", console.Plural(t.messages, "message"))
 	} else {
-		c.printLine("The mapping yielded these events for %s, with an example of each type:", cli.Plural(t.messages, "message"))
+		c.printLine("The mapping yielded these events for %s, with an example of each type:", console.Plural(t.messages, "message"))
 	}
 	for _, tally := range t.types {
 		c.printLine("  %6d  %-18s  %s", tally.Events, tally.Type, tally.Example)
@@ -238,6 +238,6 @@ func (c *checker) printSubjects(heading string, pick func(*subjectTally) (count 
 		}
 	}
 	if lines > maxLines {
-		c.printLine("  and those on %s", cli.Plural(lines-maxLines, "more subject"))
+		c.printLine("  and those on %s", console.Plural(lines-maxLines, "more subject"))
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -53,11 +53,11 @@ func (t *mappingMistakes) warnings() []string {
 	list := []string{t.zoneWarning()}
 	if t.repeats > 0 {
 		list = append(list, fmt.Sprintf("found %s of an earlier message, including its time; if your bots retry, set the field id, so "+
-			"that each event counts once", cli.Plural(t.repeats, "exact repetition")))
+			"that each event counts once", console.Plural(t.repeats, "exact repetition")))
 	}
 	if t.lateRepeats > 0 {
 		list = append(list, fmt.Sprintf("counted %s again, because the same id came back after dedup.window; yield only the new entries "+
-			"of a message, or increase that setting", cli.Plural(t.lateRepeats, "event")))
+			"of a message, or increase that setting", console.Plural(t.lateRepeats, "event")))
 	}
 	if lookup := t.program.UppercaseHeader(); lookup != "" {
 		list = append(list, lookup+" is always null; write the header's name in lowercase")
@@ -97,7 +97,7 @@ func (t *mappingMistakes) zoneWarning() string {
 			direction = "behind"
 		}
 		return fmt.Sprintf(`the times of %d of %s are %gh %s the times at which NATS stored them; a time without a zone is read as UTC, `+
-			`so add the time zone, as in time: (.ts + " Europe/Berlin")`, n, cli.Plural(t.timed, "message"), offset.Abs().Hours(), direction)
+			`so add the time zone, as in time: (.ts + " Europe/Berlin")`, n, console.Plural(t.timed, "message"), offset.Abs().Hours(), direction)
 	}
 	return ""
 }

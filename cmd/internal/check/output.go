@@ -10,9 +10,9 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check/emptypanels"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check/explain"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 )
 
@@ -100,18 +100,18 @@ func (c *checker) printTotals(w io.Writer) {
 	if c.failedOnHint() && c.hasAdvisoryHint { // The two kinds of hints look alike.
 		fmt.Fprintf(w, "the first hint that makes --strict fail is in %s\n", strings.Map(metric.Printable, c.firstStrictHint))
 	}
-	totals := fmt.Sprintf("%s, %d rejected, %s", cli.Plural(c.events, "event"), c.rejected, cli.Plural(c.hints, "hint"))
+	totals := fmt.Sprintf("%s, %d rejected, %s", console.Plural(c.events, "event"), c.rejected, console.Plural(c.hints, "hint"))
 	if c.table != nil {
 		totals = c.tableTotals()
 	}
 	if n := c.traceWarnings(); n > 0 {
-		totals += ", " + cli.Plural(n, "warning") + " about traces"
+		totals += ", " + console.Plural(n, "warning") + " about traces"
 	}
 	if n := c.skippedEvents(); n > 0 {
-		totals += "; left out " + cli.Plural(n, "event") + " of unknown chats"
+		totals += "; left out " + console.Plural(n, "event") + " of unknown chats"
 	}
 	if n := c.filter.excluded; n > 0 {
-		totals += "; left out " + cli.Plural(n, "event") + " because of --from, --to, --bot or --channel"
+		totals += "; left out " + console.Plural(n, "event") + " because of --from, --to, --bot or --channel"
 	}
 	fmt.Fprintln(w, totals)
 }
@@ -119,7 +119,7 @@ func (c *checker) printTotals(w io.Writer) {
 // printSummary prints what was found in the input. The counts and the likely mistakes come last, where a terminal shows them.
 func (c *checker) printSummary() {
 	for _, pattern := range c.truncated {
-		c.printLine("%s not shown: %s", cli.Plural(c.patternCounts[pattern]-maxListed, "similar line"), pattern)
+		c.printLine("%s not shown: %s", console.Plural(c.patternCounts[pattern]-maxListed, "similar line"), pattern)
 	}
 	if c.explainer != nil {
 		ends := c.explainer.End()
@@ -168,10 +168,10 @@ func (c *checker) printResults() {
 		mistakes = append(mistakes, text)
 	}
 	if c.explainEach && c.table != nil && c.hints > 0 {
-		mistakes = append(mistakes, cli.Plural(c.hints, "hint")+"; see the lines above for details")
+		mistakes = append(mistakes, console.Plural(c.hints, "hint")+"; see the lines above for details")
 	} else if c.explainEach && c.rejected+c.hints > 0 {
 		mistakes = append(mistakes, fmt.Sprintf("%d of %s rejected, %s; see the lines above for details",
-			c.rejected, cli.Plural(c.events, "event"), cli.Plural(c.hints, "hint")))
+			c.rejected, console.Plural(c.events, "event"), console.Plural(c.hints, "hint")))
 	}
 	for _, text := range counts {
 		c.printLine("%s", text)

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check/explain"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
 // checkTable prints how a table of messages was read, and checks its events in time order.
@@ -102,6 +102,6 @@ func (c *checker) tableTotals() string {
 	for _, n := range c.table.Skipped {
 		skipped += n
 	}
-	return cli.Plural(c.table.Rows, "row") + ", " + strconv.Itoa(skipped) + " skipped, " + cli.Plural(c.events, "event") + ", " +
-		cli.Plural(c.hints, "hint")
+	return console.Plural(c.table.Rows, "row") + ", " + strconv.Itoa(skipped) + " skipped, " + console.Plural(c.events, "event") + ", " +
+		console.Plural(c.hints, "hint")
 }

@@ -3,22 +3,17 @@ package cli
 import (
 	"context"
 	"errors"
-	"io"
 	"time"
 	_ "time/tzdata" // containers may have no time zones
 
 	"github.com/alecthomas/kingpin/v2"
+
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
 // Command runs a subcommand and returns its exit code. If it returns an error, the caller prints
 // the error and exits with at least 1.
-type Command func(ctx context.Context, io Stdio) (int, error)
-
-// Stdio holds the standard streams of a command, so that tests can replace them.
-type Stdio struct {
-	In       io.Reader
-	Out, Err io.Writer
-}
+type Command func(ctx context.Context, io console.Stdio) (int, error)
 
 // FlagSet is a kingpin command or application that flags can be added to.
 type FlagSet interface {

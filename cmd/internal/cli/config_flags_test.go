@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -27,7 +28,7 @@ func TestFileOverridesFlagsWhichOverrideDefaults(t *testing.T) {
 	require.NoError(t, os.WriteFile("c.yml", []byte("time: {zone: Asia/Tokyo}\nfeedback: {window: 5ms}"), 0o600))
 	f := parse(t, addRuntimeSettings, "--config.file=c.yml", "--time.zone=Europe/Rome", "--checkpoint.interval=0.5h")
 	var stderr strings.Builder
-	cfg, err := f.Config(Stdio{Err: &stderr}.Warn)
+	cfg, err := f.Config(console.Stdio{Err: &stderr}.Warn)
 	require.NoError(t, err)
 	assert.Equal(t, "warn", cfg.LogLevel)
 	assert.Equal(t, 30*time.Minute, cfg.CheckpointInterval)

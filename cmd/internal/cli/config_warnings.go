@@ -1,16 +1,10 @@
 package cli
 
-import (
-	"fmt"
-	"os"
-)
+import "os"
 
 // WarnFunc tells the user about a value that is accepted but probably a mistake. Commands that have
-// a log pass [Logger.WarnConfig], and the others pass [Stdio.Warn].
+// a log pass [Logger.WarnConfig], and the others pass [console.Stdio.Warn].
 type WarnFunc func(text string)
-
-// Warn prints a warning on standard error.
-func (s Stdio) Warn(text string) { fmt.Fprintln(s.Err, "bot-exporter: warning:", text) }
 
 // WarnConfig logs a warning about the configuration.
 func (l Logger) WarnConfig(text string) { l.Warn("possible configuration mistake", "warning", text) }

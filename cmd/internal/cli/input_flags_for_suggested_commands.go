@@ -6,6 +6,7 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 )
 
@@ -15,7 +16,7 @@ func (f *AnalysisFlags) SuggestedFlags() (flags []string) {
 	add := func(name string, values ...string) {
 		for _, value := range values {
 			if value != "" {
-				flags = append(flags, "--"+name+"="+ShellQuote(value))
+				flags = append(flags, "--"+name+"="+console.ShellQuote(value))
 			}
 		}
 	}
@@ -36,9 +37,9 @@ func (f *PartitionFlags) SuggestedFlags() []string {
 	if *f.partition == "" {
 		return nil
 	}
-	flags := []string{"--partition=" + ShellQuote(*f.partition)}
+	flags := []string{"--partition=" + console.ShellQuote(*f.partition)}
 	if *f.prefix != partition.DefaultPrefix {
-		flags = append(flags, "--nats.partition-prefix="+ShellQuote(*f.prefix))
+		flags = append(flags, "--nats.partition-prefix="+console.ShellQuote(*f.prefix))
 	}
 	return flags
 }
@@ -52,7 +53,7 @@ func (f *AnalysisFlags) CommandForPipe() string {
 			words = append(words, clause.FullCommand())
 		case *kingpin.ArgClause:
 			if clause.Model().Name != "file" {
-				words = append(words, ShellQuote(*element.Value))
+				words = append(words, console.ShellQuote(*element.Value))
 			}
 		case *kingpin.FlagClause:
 			flag := clause.Model()
@@ -72,7 +73,7 @@ var urlCredentials = regexp.MustCompile(`://[^/]*@`)
 func formatFlag(flag *kingpin.FlagModel, value string) string {
 	switch {
 	case !flag.IsBoolFlag():
-		return "--" + flag.Name + "=" + ShellQuote(urlCredentials.ReplaceAllString(value, "://"))
+		return "--" + flag.Name + "=" + console.ShellQuote(urlCredentials.ReplaceAllString(value, "://"))
 	case value == "false":
 		return "--no-" + flag.Name
 	}

@@ -3,11 +3,11 @@ package cli
 import (
 	"cmp"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 )
 
@@ -46,7 +46,7 @@ func ConnectionFlags(conn jetstream.Config, source jetstream.Options) (flags []s
 		{"nats.tls-key-file", conn.KeyFile, ""},
 	} {
 		if f.value != f.defaultValue {
-			flags = append(flags, "--"+f.name+"="+ShellQuote(f.value))
+			flags = append(flags, "--"+f.name+"="+console.ShellQuote(f.value))
 		}
 	}
 	if conn.TLSFirst {
@@ -65,10 +65,10 @@ func ConnectionFlags(conn jetstream.Config, source jetstream.Options) (flags []s
 // They name the time zone and the configuration file instead of --storage.path, which only the exporter's user may read.
 func (f *SettingFlags) SuggestedFlags(cfg config.Config) (flags []string) {
 	if zone := cfg.KPIs.Session.Location; zone != time.UTC {
-		flags = append(flags, "--time.zone="+ShellQuote(zone.String()))
+		flags = append(flags, "--time.zone="+console.ShellQuote(zone.String()))
 	}
 	if *f.File != "" {
-		flags = append(flags, "--config.file="+ShellQuote(absolutePath(*f.File)))
+		flags = append(flags, "--config.file="+console.ShellQuote(absolutePath(*f.File)))
 	}
 	return append(flags, f.SuggestedMapping(cfg)...)
 }
@@ -81,7 +81,7 @@ func (f *SettingFlags) SuggestedMapping(cfg config.Config) []string {
 	case f.mappingFile == "": // Only the checkpoint has the program.
 		return StoragePathFlag(*f.storagePath)
 	}
-	return []string{"--mapping.file=" + ShellQuote(absolutePath(f.mappingFile))}
+	return []string{"--mapping.file=" + console.ShellQuote(absolutePath(f.mappingFile))}
 }
 
 // SuggestedStoragePath returns the shell-quoted --storage.path if the user has passed that flag to
@@ -105,7 +105,7 @@ func LegacySettingFlags(storagePath string) []string {
 
 // StoragePathFlag returns the shell-quoted --storage.path for a data directory.
 func StoragePathFlag(path string) []string {
-	return []string{"--storage.path=" + ShellQuote(absolutePath(path))}
+	return []string{"--storage.path=" + console.ShellQuote(absolutePath(path))}
 }
 
 // WithAbsolutePaths returns a copy of conn whose file names work in any directory.
@@ -124,14 +124,4 @@ func absolutePath(path string) string {
 		return absolute
 	}
 	return path
-}
-
-var shellSafe = regexp.MustCompile(`^[\w%+,./:=@-]*$`)
-
-// ShellQuote quotes a value unless it consists of characters that have no meaning to a shell.
-func ShellQuote(value string) string {
-	if shellSafe.MatchString(value) {
-		return value
-	}
-	return "'" + strings.ReplaceAll(value, "'", `'\''`) + "'"
 }

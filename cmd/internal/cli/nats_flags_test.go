@@ -2,7 +2,6 @@ package cli
 
 import (
 	"log/slog"
-	"os/exec"
 	"reflect"
 	"strings"
 	"testing"
@@ -12,17 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
-	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
-
-func TestShellQuoteSurvivesAShell(t *testing.T) {
-	values := []string{"nats://a:1,nats://b:2", "bot.*.>", "$JS.x.API", "it's me", "/a b/c", "~/c", "#1", `a\b`, "a;b", "a&b", `"a"`, "(a)", "{a,b}", "[ab]", "`a`", "!a", "<a|b", "a\tb", "a\nb"}
-	script := "printf '%s\\n'"
-	for _, v := range values {
-		script += " " + ShellQuote(v)
-	}
-	require.Equal(t, strings.Join(values, "\n")+"\n", proctest.Run(t, exec.Command("sh", "-c", script)))
-}
 
 // Each --nats.* flag must set exactly one field of the connection or stream options.
 // ConnectionFlags must turn that field back into the same flag.

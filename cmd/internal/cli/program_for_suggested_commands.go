@@ -3,6 +3,8 @@ package cli
 import (
 	"os"
 	"path/filepath"
+
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
 // SuggestedProgram returns the shell-quoted name that runs this program in any directory. If the
@@ -12,5 +14,5 @@ func SuggestedProgram() string {
 	if filepath.Base(name) != name {
 		name = absolutePath(name)
 	}
-	return ShellQuote(name)
+	return console.ShellQuote(name)
 }

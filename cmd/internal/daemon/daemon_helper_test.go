@@ -20,6 +20,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
@@ -65,7 +66,7 @@ func parseDaemon(t testing.TB, args ...string) testDaemon {
 	_, err := app.Parse(args)
 	require.NoError(t, err)
 	logged := &testLog{}
-	d, err := flags.newDaemon(cli.Stdio{Err: logged})
+	d, err := flags.newDaemon(console.Stdio{Err: logged})
 	require.NoError(t, err)
 	if d.receiver != nil {
 		t.Cleanup(d.receiver.close)
@@ -95,7 +96,7 @@ func parseCommand(t *testing.T, add func(*kingpin.Application) (string, cli.Comm
 func startCommand(t *testing.T, command cli.Command) (output *testLog, stop func()) {
 	output = &testLog{}
 	return output, inBackground(t, func(ctx context.Context) error {
-		code, err := command(ctx, cli.Stdio{Out: output, Err: output})
+		code, err := command(ctx, console.Stdio{Out: output, Err: output})
 		assert.Zero(t, code)
 		return err
 	})

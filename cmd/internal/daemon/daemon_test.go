@@ -19,6 +19,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
@@ -45,7 +46,7 @@ func TestFlagsBuildAConsistentDaemon(t *testing.T) {
 			flags := addServeFlags(app)
 			_, err := app.Parse(append(strings.Fields(args), "--storage.path=dir", "--receive.listen-address=127.0.0.1:0", "--web.listen-address=127.0.0.1:0, 127.0.0.1:0"))
 			require.NoError(t, err)
-			d, err := flags.newDaemon(cli.Stdio{Err: t.Output()})
+			d, err := flags.newDaemon(console.Stdio{Err: t.Output()})
 			require.NoError(t, err, args)
 			text := fmt.Sprint("reads ", d.source.Stream, " ", d.source.Subjects)
 			if c := d.source.Create; c != nil {

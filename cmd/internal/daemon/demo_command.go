@@ -15,6 +15,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
@@ -45,7 +46,7 @@ func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 		Default("127.0.0.1:4222").String()
 	receiver := cmd.Flag("receive.listen-address", "Loopback address (host:port) on which to accept events over HTTP. If the port is "+
 		"in use, the demo picks a free port.").Default(defaultReceiveAddress).String()
-	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		if cli.Inherited("BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS", *receiver) && !canListenOnLoopback(*receiver) {
 			std.Warn(fmt.Sprintf("ignoring BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS=%s and using a free port, because the demo requires a "+
 				"single loopback address; use --receive.listen-address to choose the address", *receiver))
@@ -103,7 +104,7 @@ func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 			})
 			return nil
 		}
-		if cli.IsTerminal(std.Err) {
+		if console.IsTerminal(std.Err) {
 			fmt.Fprintln(std.Err, "Simulating and counting three months of chats...")
 		}
 		err = d.run(ctx)

@@ -19,6 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
@@ -112,7 +113,7 @@ func TestReportWhyAndVerdictFindTheDemoStory(t *testing.T) {
 				_, err := app.Parse(append([]string{name, "--events=" + file, "--time.zone=" + c.zone}, args...))
 				require.NoError(t, err)
 				var out, stderr bytes.Buffer
-				code, err := command(t.Context(), cli.Stdio{Out: &out, Err: &stderr})
+				code, err := command(t.Context(), console.Stdio{Out: &out, Err: &stderr})
 				require.NoError(t, err)
 				require.Equal(t, wantCode, code, out.String())
 				require.Empty(t, stderr.String())

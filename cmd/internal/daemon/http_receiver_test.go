@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
@@ -131,7 +132,7 @@ func TestOnlyRejectedSendersAreAProblemOnTheStatusPage(t *testing.T) {
 func TestInvalidNATSURLStopsServeAndReceive(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, add := range []func(*kingpin.Application) (string, cli.Command){ServeCommand, ReceiveCommand} {
-		code, err := parseCommand(t, add, "--nats.url=://", "--web.listen-address=127.0.0.1:0")(t.Context(), cli.Stdio{Err: io.Discard})
+		code, err := parseCommand(t, add, "--nats.url=://", "--web.listen-address=127.0.0.1:0")(t.Context(), console.Stdio{Err: io.Discard})
 		require.ErrorContains(t, err, "invalid --nats.url")
 		assert.LessOrEqual(t, code, 1, "the program must exit with 1")
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 )
@@ -26,7 +27,7 @@ func ReceiveCommand(app *kingpin.Application) (string, cli.Command) {
 	r, receiverFlags := addSeparateReceiverFlags(cmd)
 	debug := cmd.Flag("debug.listen-address", "Loopback address (host:port) on which to serve Go profiles at /debug/pprof/. Disabled "+
 		"by default.").PlaceHolder("ADDRESS").String()
-	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		log := logs.NewLogger(std.Err)
 		cfg, err := settings.Config(log.WarnConfig)
 		source, natsErr := broker.SourceOptions()

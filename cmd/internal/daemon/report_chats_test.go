@@ -25,6 +25,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
@@ -243,7 +244,7 @@ func TestChatDownloadsNeedLoopbackOrAuthentication(t *testing.T) {
 		serve := addServeFlags(app)
 		_, err := app.Parse(strings.Fields(enableDownloads + " " + flags))
 		require.NoError(t, err)
-		_, err = serve.newDaemon(cli.Stdio{Err: io.Discard})
+		_, err = serve.newDaemon(console.Stdio{Err: io.Discard})
 		if want == "" {
 			assert.NoError(t, err, flags)
 		} else {

@@ -5,7 +5,7 @@ import (
 	"net"
 	"net/url"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
 // sampleEventCommand returns a shell command that sends one event to the receiver from the same
@@ -22,6 +22,6 @@ func sampleEventCommand(receiver *url.URL, typePrefix string) string {
 	beforeID := `{"specversion":"1.0","id":"`
 	afterID := `","source":"/me","type":` + string(eventType) + `,"data":{"bot":"demo","channel":"web","chat":"c1","user":"me"}}`
 	// The ID is random, so that a repeated command is not dropped as a duplicate.
-	body := cli.ShellQuote(beforeID) + "$(head -c 12 /dev/urandom | base64)" + cli.ShellQuote(afterID)
-	return "curl -s " + cli.ShellQuote(target.String()) + " -d " + body
+	body := console.ShellQuote(beforeID) + "$(head -c 12 /dev/urandom | base64)" + console.ShellQuote(afterID)
+	return "curl -s " + console.ShellQuote(target.String()) + " -d " + body
 }

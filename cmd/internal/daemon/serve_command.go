@@ -16,6 +16,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
@@ -114,7 +115,7 @@ func ServeCommand(app *kingpin.Application) (string, cli.Command) {
 		"If your bots publish their own JSON, name their stream with --nats.stream, and translate the messages with --mapping.file.\n\n"+
 		"If you do not have a NATS server, use --nats.embedded. Add --receive to accept events over HTTP as well.").Default()
 	flags := addServeFlags(cmd)
-	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		d, err := flags.newDaemon(std)
 		if err != nil {
 			return 2, err
@@ -125,7 +126,7 @@ func ServeCommand(app *kingpin.Application) (string, cli.Command) {
 
 // newDaemon builds a daemon from the flags. An error means that the flags or the configuration are
 // invalid.
-func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
+func (f *serveFlags) newDaemon(std console.Stdio) (*daemon, error) {
 	*f.web.WebListenAddresses = cli.SplitList(*f.web.WebListenAddresses)
 	if err := checkListeners(*f.web.WebListenAddresses, *f.address, *f.debug); err != nil {
 		return nil, err

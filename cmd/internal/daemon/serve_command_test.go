@@ -17,6 +17,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -145,7 +146,7 @@ func TestInvalidFlagsExitWithTwoAndTheirMessage(t *testing.T) {
 	} {
 		t.Run(line, func(t *testing.T) {
 			args := strings.Fields(strings.ReplaceAll(line, "TAKEN", taken))
-			code, err := parseCommand(t, commands[args[0]], args[1:]...)(ctx, cli.Stdio{Out: io.Discard, Err: io.Discard})
+			code, err := parseCommand(t, commands[args[0]], args[1:]...)(ctx, console.Stdio{Out: io.Discard, Err: io.Discard})
 			require.Error(t, err)
 			assert.Regexp(t, "^"+regexp.QuoteMeta(want), strings.ReplaceAll(err.Error(), taken, "TAKEN"))
 			assert.Equal(t, 2, code)
@@ -170,7 +171,7 @@ func TestServeFailsIfAComponentCannotStart(t *testing.T) {
 			serve := parseCommand(t, ServeCommand, "--nats.embedded", "--receive", "--receive.listen-address=127.0.0.1:0", "--"+c.flag+"="+c.value)
 			ctx, cancel := context.WithTimeout(t.Context(), proctest.Timeout)
 			defer cancel()
-			_, err := serve(ctx, cli.Stdio{Err: io.Discard})
+			_, err := serve(ctx, console.Stdio{Err: io.Discard})
 			require.NoError(t, ctx.Err(), "the failure must stop the exporter")
 			require.Error(t, err)
 			assert.Regexp(t, c.want, err.Error())

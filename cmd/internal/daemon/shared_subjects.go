@@ -1,7 +1,7 @@
 package daemon
 
 import (
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -23,12 +23,12 @@ func (d *daemon) warnAboutCapturedSubjects() {
 }
 
 func removeStreamCommand(source jetstream.Options) string {
-	command := "nats stream rm " + cli.ShellQuote(source.Stream)
+	command := "nats stream rm " + console.ShellQuote(source.Stream)
 	if source.API.Domain != "" {
-		command += " --js-domain=" + cli.ShellQuote(source.API.Domain)
+		command += " --js-domain=" + console.ShellQuote(source.API.Domain)
 	}
 	if source.API.Prefix != "" {
-		command += " --js-api-prefix=" + cli.ShellQuote(source.API.Prefix)
+		command += " --js-api-prefix=" + console.ShellQuote(source.API.Prefix)
 	}
 	return command
 }

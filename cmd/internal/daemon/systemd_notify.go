@@ -9,7 +9,7 @@ import (
 
 	systemd "github.com/coreos/go-systemd/v22/daemon"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 )
 
@@ -80,7 +80,7 @@ func statusText(s engine.Status) string {
 	case ok:
 		return fmt.Sprintf("following stream %s", s.Position.Stream)
 	case s.Phase == engine.PhaseCatchingUp:
-		return fmt.Sprintf("catching up: %s left", cli.Plural(s.Remaining, "message"))
+		return fmt.Sprintf("catching up: %s left", console.Plural(s.Remaining, "message"))
 	default:
 		return strings.ReplaceAll(why, "\n", "; ")
 	}

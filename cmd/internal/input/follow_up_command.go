@@ -7,6 +7,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
 // FollowUp builds the commands that an output suggests as the next step. They read the same input
@@ -41,14 +42,14 @@ func (f *Flags) NewFollowUp(in *Events, read ReadResult) FollowUp {
 func (f FollowUp) Command(bot string, args ...string) string {
 	words := []string{f.Program}
 	for _, arg := range args {
-		words = append(words, cli.ShellQuote(arg))
+		words = append(words, console.ShellQuote(arg))
 	}
 	if bot != "" && IsSafeToPaste(bot) {
-		words = append(words, "--bot="+cli.ShellQuote(bot))
+		words = append(words, "--bot="+console.ShellQuote(bot))
 	}
 	acceptsSegment := args[0] == "why" || args[0] == "verdict"
 	if acceptsSegment && f.Segment != "" {
-		words = append(words, "--segment="+cli.ShellQuote(f.Segment))
+		words = append(words, "--segment="+console.ShellQuote(f.Segment))
 	}
 	return strings.Join(append(words, f.Flags...), " ")
 }

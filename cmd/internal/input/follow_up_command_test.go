@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
 func TestFollowUpCommandKeepsTheInputAndTheSettings(t *testing.T) {
@@ -44,7 +45,7 @@ func TestFollowUpCommandKeepsTheInputAndTheSettings(t *testing.T) {
 			flags := AddFlags(app.Command("why", ""), "error", cli.AnalysisCommand{Formats: []string{"text"}})
 			_, err := app.Parse(append([]string{"why"}, c.args...))
 			require.NoError(t, err)
-			in, err := flags.NewEvents(cli.Stdio{Err: io.Discard}, "test")
+			in, err := flags.NewEvents(console.Stdio{Err: io.Discard}, "test")
 			require.NoError(t, err)
 			require.EqualValues(t, 1_000_000, in.Budget, "the documented default of --max-events")
 			want := cli.SuggestedProgram() + " verdict --bot=shop" + strings.ReplaceAll(c.want, "DIR", dir)

@@ -14,6 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -45,7 +46,7 @@ const archiveAge = 28 * 24 * time.Hour
 
 // Events describes a file or a stream, and the settings with which its events are counted. Reading does not change it.
 type Events struct {
-	Std    cli.Stdio
+	Std    console.Stdio
 	Config config.Config
 	Log    cli.Logger
 	NATS   jetstream.Config
@@ -62,7 +63,7 @@ type Events struct {
 
 // NewEvents returns the input that the flags select. The name identifies the NATS connection. The
 // caller must close the input.
-func (f *Flags) NewEvents(std cli.Stdio, name string) (*Events, error) {
+func (f *Flags) NewEvents(std console.Stdio, name string) (*Events, error) {
 	in := &Events{Std: std, Log: f.logs.NewLogger(std.Err), Budget: defaultBudget, storagePath: f.Settings.StoragePath()}
 	var errs [4]error
 	in.Config, errs[0] = f.Settings.Config(in.Log.WarnConfig)

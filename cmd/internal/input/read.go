@@ -10,12 +10,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
@@ -72,7 +72,7 @@ func (in *Events) Read(ctx context.Context, set *collectors.Set, o ReadOptions) 
 	if rejected > 0 {
 		const text = "rejected events are missing from the results"
 		in.Log.Warn(text+"; to see why they were rejected, run this command", "command", in.checkAllCommand(read.StreamSize), "events", rejected)
-		warning := fmt.Sprintf("%s (%s); %s", text, cli.Plural(int(rejected), "event"), in.rejectionHint(read.StreamSize))
+		warning := fmt.Sprintf("%s (%s); %s", text, console.Plural(int(rejected), "event"), in.rejectionHint(read.StreamSize))
 		read.Warnings = append(read.Warnings, warning)
 	}
 	return read, nil
@@ -95,7 +95,7 @@ func (in *Events) readFile(ctx context.Context, set *collectors.Set) (ReadResult
 func (in *Events) readStream(ctx context.Context, set *collectors.Set, o ReadOptions) (ReadResult, error) {
 	var done, all atomic.Uint64
 	if o.Progress == nil {
-		stop := cli.ShowProgress(in.Std.Err, in.Log.Logger, "processing events", func() (uint64, uint64) { return done.Load(), all.Load() })
+		stop := console.ShowProgress(in.Std.Err, in.Log.Logger, "processing events", func() (uint64, uint64) { return done.Load(), all.Load() })
 		defer stop()
 		o.Progress = func(n, total uint64) {
 			done.Store(n)
@@ -178,7 +178,7 @@ func CheckHasEvents(file *inputfile.File, checkFlags []string, read count.Result
 	case read.Messages == 0:
 		return fmt.Errorf("%s contains no events", inputfile.DisplayName(file.Name))
 	case allRejected(set):
-		args := append(slices.Clip(checkFlags), cli.ShellQuote(file.Name))
+		args := append(slices.Clip(checkFlags), console.ShellQuote(file.Name))
 		return cmp.Or(file.PlainTextError(),
 			fmt.Errorf(`%s has no valid events (%d rejected); to see why, run "bot-exporter check --explain %s"%s`,
 				inputfile.DisplayName(file.Name), read.Messages, strings.Join(args, " "), adviseMapping(read.Rejected[event.NotCloudEvent] > 0)))

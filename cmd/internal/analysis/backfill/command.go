@@ -15,6 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
@@ -58,7 +59,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		Formats: formats,
 		Envars:  []string{"events", "from", "to", "output"},
 	})
-	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		b := backfiller{native: *native, onlyMissing: *missing, dryRun: *dry, bot: flags.Bot, channel: flags.Channel}
 		var errs [3]error
 		format, endFlag, end, err := parseTarget(flags.ExplicitFormat(), flags.To, *until)
@@ -187,7 +188,7 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 	if err != nil {
 		return err
 	}
-	stop := cli.ShowProgress(b.Std.Err, b.Log.Logger, "writing samples", h.Progress)
+	stop := console.ShowProgress(b.Std.Err, b.Log.Logger, "writing samples", h.Progress)
 	err = write(h)
 	stop()
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
@@ -34,7 +35,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 	feedbackFlag := cmd.Flag("feedback", "Include only closed chats with this mix of thumbs up and thumbs down: "+
 		strings.Join(report.FeedbackTypes, ", ")+". Separate several types with commas or repeat the flag.").
 		PlaceHolder("TYPE").NoEnvar().Strings()
-	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		feedback, err := parseFeedback(*feedbackFlag)
 		if err != nil {
 			return 2, err

@@ -16,6 +16,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
 // Register adds a command to an application, and returns the name of the command and the function that runs it.
@@ -46,7 +47,7 @@ func RunLine(t *testing.T, register Register, line string) string {
 	_, err := app.Parse(args)
 	require.NoError(t, err, line)
 	var stdout, stderr, text strings.Builder
-	code, err := command(t.Context(), cli.Stdio{In: bytes.NewReader(stdin), Out: &stdout, Err: &stderr})
+	code, err := command(t.Context(), console.Stdio{In: bytes.NewReader(stdin), Out: &stdout, Err: &stderr})
 	filter := regexp.MustCompile(pattern)
 	for printed := range strings.Lines(strings.ReplaceAll(stdout.String(), "\r", "")) {
 		if filter.MatchString(printed) {
@@ -56,7 +57,7 @@ func RunLine(t *testing.T, register Register, line string) string {
 	for printed := range strings.Lines(logNoise.ReplaceAllString(stderr.String(), "$1")) {
 		text.WriteString("! " + printed)
 	}
-	if errors.As(err, new(cli.UnreadableError)) {
+	if errors.As(err, new(console.UnreadableError)) {
 		code = 2 // as in package main
 	}
 	if err != nil {
@@ -76,7 +77,7 @@ func NewInput(t *testing.T, args ...string) *input.Events {
 	flags := input.AddFlags(app.Command("read", ""), "warn", cli.AnalysisCommand{})
 	_, err := app.Parse(append([]string{"read"}, args...))
 	require.NoError(t, err)
-	in, err := flags.NewEvents(cli.Stdio{Err: io.Discard}, "test")
+	in, err := flags.NewEvents(console.Stdio{Err: io.Discard}, "test")
 	require.NoError(t, err)
 	return in
 }

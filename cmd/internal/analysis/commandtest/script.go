@@ -13,7 +13,7 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
 // Script builds a file of events for a command.
@@ -67,7 +67,7 @@ func (s *Script) Run(t *testing.T, register Register, args ...string) (string, i
 		return "", 2, err
 	}
 	var out bytes.Buffer
-	code, err := command(t.Context(), cli.Stdio{In: strings.NewReader(s.String()), Out: &out, Err: io.Discard})
+	code, err := command(t.Context(), console.Stdio{In: strings.NewReader(s.String()), Out: &out, Err: io.Discard})
 	return out.String(), code, err
 }
 

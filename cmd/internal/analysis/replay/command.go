@@ -20,6 +20,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
@@ -40,7 +41,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		Formats: []string{"text", "openmetrics"},
 	})
 	settings := cli.AddStoredSettingFlags(cmd)
-	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		cfg, err := settings.Config(std.Warn)
 		if err != nil {
 			return 2, err
@@ -75,7 +76,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			return 0, err
 		}
 		rejected := result.Messages - result.Valid()
-		fmt.Fprintf(std.Err, "Read %s, rejected %d.\n", cli.Plural(int(result.Messages), "event"), rejected)
+		fmt.Fprintf(std.Err, "Read %s, rejected %d.\n", console.Plural(int(result.Messages), "event"), rejected)
 		reasons := make([]event.Reason, 0, len(result.Rejected))
 		for r := range result.Rejected {
 			reasons = append(reasons, r)

@@ -18,6 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
@@ -45,7 +46,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		KeepsDefault: []string{".zst"},
 		Envars:       []string{"events", "from", "to", "format", "output"},
 	})
-	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		in, err := flags.NewEvents(std, "bot-exporter report")
 		if err != nil {
 			return 2, err
@@ -128,7 +129,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			warnings := len(r.Warnings)
 			scrollsOffScreen := format == "table" && flags.Output == "-"
 			if err == nil && warnings > 0 && in.IsChatLog() && scrollsOffScreen {
-				std.Warn("The report may be wrong. See the " + cli.Plural(warnings, "warning") + " at its top.")
+				std.Warn("The report may be wrong. See the " + console.Plural(warnings, "warning") + " at its top.")
 			}
 			return err
 		})

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -36,7 +36,7 @@ func scopedCommand(flags []string, of report.Pair, span timetext.TimeRange, args
 	}
 	var scope []string
 	if of.Channel != "" {
-		scope = append(scope, "--channel="+cli.ShellQuote(of.Channel))
+		scope = append(scope, "--channel="+console.ShellQuote(of.Channel))
 	}
 	scope = append(scope, input.TimeFlag("from", span.From), input.TimeFlag("to", span.To))
 	next := input.FollowUp{Program: "bot-exporter", Flags: slices.Concat(scope, flags)}

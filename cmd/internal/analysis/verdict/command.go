@@ -11,6 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
@@ -40,7 +41,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		Segment: true,
 		Envars:  []string{"events", "bot", "channel", "format"},
 	})
-	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		in, err := flags.NewEvents(std, "bot-exporter verdict")
 		if err != nil {
 			return 2, err

@@ -10,8 +10,8 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 )
 
@@ -95,7 +95,7 @@ func (g *gate) wait(ctx context.Context, deadline time.Time, judge judgeFunc) (*
 		case ctx.Err() != nil:
 			return nil, stoppedWaiting(ctx)
 		case err == nil && needsMoreChats(r):
-			status = fmt.Sprintf("The release has %s and needs about %d more", cli.Plural(r.New, "finished chat"), r.ChatsNeeded)
+			status = fmt.Sprintf("The release has %s and needs about %d more", console.Plural(r.New, "finished chat"), r.ChatsNeeded)
 			everRead = true
 			next = min(2*next, longest)
 		case errors.Is(err, ErrNoChats), errors.Is(err, chats.ErrNoEvents),

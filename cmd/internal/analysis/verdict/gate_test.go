@@ -17,6 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -184,7 +185,7 @@ func TestWaitFollowsARealStreamThroughAnOutage(t *testing.T) {
 		pauses = pauses[1:]
 		return time.After(0)
 	}
-	p, err := flags.NewEvents(cli.Stdio{Err: io.Discard}, "test")
+	p, err := flags.NewEvents(console.Stdio{Err: io.Discard}, "test")
 	require.NoError(t, err)
 	r, _, err := g.decide(t.Context(), p, options{old: "/v1", new: "/v2", bot: "shop"})
 	require.NoError(t, err, progress.String())

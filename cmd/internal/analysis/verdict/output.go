@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/rejections"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
@@ -25,8 +25,8 @@ func printResult(out io.Writer, r *Result, bot string, next input.FollowUp) erro
 	if next.Segment != "" {
 		fmt.Fprintf(w, "Only the chats of the segment \"%s\" were compared.\n", printable(next.Segment))
 	}
-	fmt.Fprintf(w, "Compared %s since %s with %s %s.\n\n", cli.Plural(r.New, "chat"), r.Since.UTC().Format(time.RFC3339),
-		cli.Plural(r.Old, "chat"), describeBaseline(r.BaselineDays))
+	fmt.Fprintf(w, "Compared %s since %s with %s %s.\n\n", console.Plural(r.New, "chat"), r.Since.UTC().Format(time.RFC3339),
+		console.Plural(r.Old, "chat"), describeBaseline(r.BaselineDays))
 	if printComparisons(w, r) {
 		fmt.Fprint(w, "A change is significant if it is larger than its margin of error, and worse if it also exceeds its tolerance. "+
 			"\"pp\" means percentage points.\n\n")
@@ -42,7 +42,7 @@ func printResult(out io.Writer, r *Result, bot string, next input.FollowUp) erro
 			"Route some users of the same group to each release, or accept this result with --too-few=pass.")
 	case r.Verdict == TooFewChats:
 		fmt.Fprintf(w, "Verdict: there are too few chats to judge the release. Try again after %s.\n",
-			cli.Plural(r.ChatsNeeded, "more chat"))
+			console.Plural(r.ChatsNeeded, "more chat"))
 	case hasChange(r):
 		fmt.Fprintln(w, "Verdict: no KPI is significantly worse. Check the rows that say \"changed\" before you keep the release.")
 	default:
@@ -56,7 +56,7 @@ func describeBaseline(days []int) string {
 	case 0:
 		return "of the old release"
 	case 1:
-		return fmt.Sprintf("from the same hours %s earlier", cli.Plural(days[0], "day"))
+		return fmt.Sprintf("from the same hours %s earlier", console.Plural(days[0], "day"))
 	}
 	last := len(days) - 1
 	if days[last] == len(days) {
@@ -93,7 +93,7 @@ func printComparisons(w io.Writer, r *Result) (printed bool) {
 	}
 	for i := range r.Bots {
 		b := &r.Bots[i]
-		fmt.Fprintf(w, "Bot %s: %s (%s, %d in the baseline)\n", printable(b.Bot), b.Verdict, cli.Plural(b.New, "chat"), b.Old)
+		fmt.Fprintf(w, "Bot %s: %s (%s, %d in the baseline)\n", printable(b.Bot), b.Verdict, console.Plural(b.New, "chat"), b.Old)
 		if printChanges(w, &b.Comparison) {
 			printed = true
 		} else {
@@ -186,7 +186,7 @@ func adjustmentNotes(r *Result) (lines []string) {
 	}
 	const noticeableShare = 0.05
 	if float64(r.Unfinished) > noticeableShare*float64(r.New) {
-		lines = append(lines, fmt.Sprintf("The comparison leaves out %s that had not finished.", cli.Plural(r.Unfinished, "chat")))
+		lines = append(lines, fmt.Sprintf("The comparison leaves out %s that had not finished.", console.Plural(r.Unfinished, "chat")))
 	}
 	return lines
 }
@@ -207,7 +207,7 @@ func printNotes(w io.Writer, r *Result) {
 	printParagraph(w, shifts)
 	if r.SharedChats > 0 {
 		printParagraph(w, []string{
-			fmt.Sprintf("Both releases served %s. Replies and calls count for the release that made them,", cli.Plural(r.SharedChats, "chat")),
+			fmt.Sprintf("Both releases served %s. Replies and calls count for the release that made them,", console.Plural(r.SharedChats, "chat")),
 			"and the outcome of a chat counts for the release that handled its last turn.",
 		})
 	}
@@ -249,7 +249,7 @@ func printWorse(w io.Writer, r *Result, bot string, next input.FollowUp) {
 func printDoubt(w io.Writer, r *Result, bot string, next input.FollowUp) {
 	if r.MoreChatsMayHelp {
 		fmt.Fprintf(w, "Verdict: the release is in doubt. Investigate the doubts above, or try again after %s.\n",
-			cli.Plural(r.ChatsNeeded, "more chat"))
+			console.Plural(r.ChatsNeeded, "more chat"))
 	} else {
 		fmt.Fprintln(w, "Verdict: the release is in doubt. More chats are unlikely to change that, so investigate the doubts above.")
 	}

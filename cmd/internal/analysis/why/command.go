@@ -11,6 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
@@ -34,7 +35,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		Segment: true,
 		Envars:  []string{"events", "from", "to", "bot", "channel"},
 	})
-	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		question, err := Lookup(*name)
 		in, inputErr := flags.NewEvents(std, "bot-exporter why")
 		if err = errors.Join(err, inputErr); err != nil {

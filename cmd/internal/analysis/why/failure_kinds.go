@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event/spelling"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
 // Question defines a kind of failure to investigate, such as abandoned chats or slow replies. It
@@ -139,7 +139,7 @@ func ListNames(text string) string {
 			continue
 		}
 		for n := range names {
-			names[n] = cli.ShellQuote(names[n])
+			names[n] = console.ShellQuote(names[n])
 		}
 		slices.Sort(names) // The quotes put the KPIs before the alerts.
 		lines = append(lines, "\n  "+strings.Join(names, ", "))

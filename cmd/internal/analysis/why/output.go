@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
 // result holds everything that the why command prints.
@@ -41,7 +41,7 @@ func (r *result) writeText(out io.Writer) error {
 	q := r.question
 	if r.excludedChats > 0 {
 		fmt.Fprintf(out, "This answer leaves out %s with activity after %s, because the outcome is not known yet.\n",
-			cli.Plural(r.excludedChats, "chat"), r.clock(r.excludedAfter))
+			console.Plural(r.excludedChats, "chat"), r.clock(r.excludedAfter))
 	}
 	if r.next.Segment != "" {
 		fmt.Fprintf(out, "Only the chats of the segment \"%s\" were analyzed.\n", printable(r.next.Segment))
@@ -307,6 +307,6 @@ func describeRuledOut(ruledOut []chats.Dimension, onlySegments bool) string {
 }
 
 // countCases returns a number with the matching form of a plural noun, such as "1 chat" for "chats".
-func countCases(n int, cases string) string { return cli.Plural(n, strings.TrimSuffix(cases, "s")) }
+func countCases(n int, cases string) string { return console.Plural(n, strings.TrimSuffix(cases, "s")) }
 
 func printable(text string) string { return strings.Map(metric.Printable, text) }

@@ -12,10 +12,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -169,6 +169,6 @@ func runWhy(t *testing.T, args ...string) (string, error) {
 	_, err := app.Parse(append([]string{name}, args...))
 	require.NoError(t, err)
 	var out strings.Builder
-	_, err = run(t.Context(), cli.Stdio{Out: &out, Err: io.Discard})
+	_, err = run(t.Context(), console.Stdio{Out: &out, Err: io.Discard})
 	return out.String(), err
 }

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
@@ -41,7 +41,7 @@ func noCasesError(question *Question, log *report.ChatLog) error {
 	}
 	later := ""
 	if idle := question.IdleTimeout(); idle > 0 {
-		later = ", or try again later, because a chat is analyzed only after it has been idle for " + cli.Plural(int(idle.Minutes()), "minute")
+		later = ", or try again later, because a chat is analyzed only after it has been idle for " + console.Plural(int(idle.Minutes()), "minute")
 	}
 	return fmt.Errorf("found no %s to analyze; %s%s", question.Cases, remedy, later)
 }

@@ -7,9 +7,9 @@ import (
 
 	"github.com/prometheus/common/model"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 )
 
@@ -204,22 +204,22 @@ func (s *channelStats) addChat(c *openChat, ended *session.Chat) {
 }
 
 func (s *channelStats) describeCounts() string {
-	text := cli.Plural(s.chats, "user-started chat")
+	text := console.Plural(s.chats, "user-started chat")
 	for o, n := range s.outcomes {
 		if n > 0 {
 			text += fmt.Sprintf(", %d %s", n, session.Outcome(o))
 		}
 	}
-	ratings := cli.Plural(s.ratings, "rating")
+	ratings := console.Plural(s.ratings, "rating")
 	if s.replacedCSAT > 0 {
 		ratings += fmt.Sprintf(" (and %d that replaced an earlier CSAT rating with the same chat ID)", s.replacedCSAT)
 	}
-	text += fmt.Sprintf("; %s, %s, %s (%d accepted), %s; idle timeout %s", cli.Plural(s.users, "user"), cli.Plural(s.fallbacks, "fallback"),
-		cli.Plural(s.requests, "handover request"), s.answered, ratings, model.Duration(s.idleTimeout))
+	text += fmt.Sprintf("; %s, %s, %s (%d accepted), %s; idle timeout %s", console.Plural(s.users, "user"), console.Plural(s.fallbacks, "fallback"),
+		console.Plural(s.requests, "handover request"), s.answered, ratings, model.Duration(s.idleTimeout))
 	mayBeMessenger := s.idleTimeout < time.Hour && s.channel != "web"
 	if s.resumed > 0 && mayBeMessenger {
 		text += fmt.Sprintf(", after which %s continued and counted again (for a longer timeout, use a messenger's name such as whatsapp "+
-			"as the channel, or set chats.idle_timeouts)", cli.Plural(s.resumed, "chat"))
+			"as the channel, or set chats.idle_timeouts)", console.Plural(s.resumed, "chat"))
 	}
 	return text
 }

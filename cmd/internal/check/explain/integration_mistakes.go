@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 )
@@ -27,14 +27,14 @@ var incompleteChatChecks = []func(*channelStats) string{
 	func(s *channelStats) string {
 		return warnIf(s.userMessages > 0 && s.replies == 0 && !s.endsTooEarly(),
 			"found %s but no bot responses; send a message.bot event for each response, with the same data.chat as the user's message",
-			cli.Plural(s.userMessages, "user message"))
+			console.Plural(s.userMessages, "user message"))
 	},
 	func(s *channelStats) string {
 		return warnIf(s.botOnly > maxCoincidences && s.chats == 0 && !s.reliesOnTraces(),
 			"all %d chats have bot activity but no user activity; send a message.user event for each user message", s.botOnly)
 	},
 	func(s *channelStats) string {
-		return warnIf(s.anonymous*10 > s.chats, "no user ID in %d of %s; set data.user", s.anonymous, cli.Plural(s.chats, "chat"))
+		return warnIf(s.anonymous*10 > s.chats, "no user ID in %d of %s; set data.user", s.anonymous, console.Plural(s.chats, "chat"))
 	},
 	func(s *channelStats) string {
 		return warnIf(s.singleEvent > maxCoincidences && s.singleEvent == s.chats+s.botOnly && !s.reliesOnTraces(),
@@ -42,7 +42,7 @@ var incompleteChatChecks = []func(*channelStats) string{
 	},
 	func(s *channelStats) string {
 		return warnIf(s.accepted > 0 && s.requests == 0, "found %s but no handover requests; send handover.requested when the user "+
-			"asks for a human agent", cli.Plural(s.accepted, "accepted handover"))
+			"asks for a human agent", console.Plural(s.accepted, "accepted handover"))
 	},
 }
 
@@ -51,16 +51,16 @@ var incompleteChatChecks = []func(*channelStats) string{
 var checks = []func(*channelStats) string{
 	func(s *channelStats) string {
 		return warnIf(s.mapped && s.unnamed > s.anonymous && mistakes.NearlyAll(s.unnamed, s.chats),
-			"no user ID in %d of %s; %s", s.unnamed, cli.Plural(s.chats, "chat"), mistakes.AnonymousChatsAdvice)
+			"no user ID in %d of %s; %s", s.unnamed, console.Plural(s.chats, "chat"), mistakes.AnonymousChatsAdvice)
 	},
 	func(s *channelStats) string {
 		return warnIf(s.endsTooEarly(), "%s happened before chat.ended but arrived after it, so chats are incomplete or counted "+
-			"twice; send chat.ended last, after any transcript", cli.Plural(s.afterEnd, "message"))
+			"twice; send chat.ended last, after any transcript", console.Plural(s.afterEnd, "message"))
 	},
 	(*channelStats).checkHandoverTopics,
 	func(s *channelStats) string {
 		return warnIf(s.clickOnly > 0, "%d of %s ended as unengaged because quick reply clicks had no message.user event; for each "+
-			"such click, also send message.user with data.input set to button", s.clickOnly, cli.Plural(s.chats, "chat"))
+			"such click, also send message.user with data.input set to button", s.clickOnly, console.Plural(s.chats, "chat"))
 	},
 	func(s *channelStats) string {
 		return warnIf(s.users == 1 && s.chats > maxCoincidences,
@@ -86,7 +86,7 @@ var checks = []func(*channelStats) string{
 	func(s *channelStats) string { return s.topics.check("data.topic", "delivery") },
 	func(s *channelStats) string {
 		return warnIf(s.segmentChanges > 0, "data.segment differs from the chat's first segment in %s, but a chat keeps its first "+
-			"segment; do not change the segment within a chat", cli.Plural(s.segmentChanges, "event"))
+			"segment; do not change the segment within a chat", console.Plural(s.segmentChanges, "event"))
 	},
 	func(s *channelStats) string {
 		n := len(s.segments.values)
@@ -98,7 +98,7 @@ var checks = []func(*channelStats) string{
 	func(s *channelStats) string {
 		return warnIf(s.clamped*10 > s.events,
 			"the event time is too far from the time of storage in %d of %s; check the bot's clock and time zone%s",
-			s.clamped, cli.Plural(s.events, "event"), warnIf(s.tooOld > 0, "; %s", mistakes.PastChatsAdvice))
+			s.clamped, console.Plural(s.events, "event"), warnIf(s.tooOld > 0, "; %s", mistakes.PastChatsAdvice))
 	},
 	func(s *channelStats) string {
 		return warnIf(s.minDelay >= notableDelay, "every event arrived at least %s late; check the bot's clock and time zone%s",
@@ -111,7 +111,7 @@ var checks = []func(*channelStats) string{
 	func(s *channelStats) string {
 		mayLackTime := s.mapped && s.timed > 0 // Many platforms have no time in some of their messages.
 		return warnIf(s.timed < s.events && !mayLackTime, "no time attribute in %d of %s, so the time of storage is used instead "+
-			"(in a file, the previous event's time); set time in every event", s.events-s.timed, cli.Plural(s.events, "event"))
+			"(in a file, the previous event's time); set time in every event", s.events-s.timed, console.Plural(s.events, "event"))
 	},
 	func(s *channelStats) string {
 		return warnIf(s.duplicates > maxCoincidences && s.duplicates*10 > s.events,

@@ -1,8 +1,8 @@
 package explain
 
 import (
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
 // NewForTable returns an Explainer for the sorted events of a table of messages. Its advice is about columns, because the reader has
@@ -17,7 +17,7 @@ func NewForTable(cfg collectors.Config) *Explainer {
 var tableChecks = []func(*channelStats) string{
 	func(s *channelStats) string {
 		return warnIf(s.userMessages > 0 && s.replies == 0, "found %s but no responses; check the roles and the chat column, and "+
-			"correct them with --role=VALUE=bot or --column=chat=NAME", cli.Plural(s.userMessages, "user message"))
+			"correct them with --role=VALUE=bot or --column=chat=NAME", console.Plural(s.userMessages, "user message"))
 	},
 	func(s *channelStats) string {
 		return warnIf(s.botOnly > maxCoincidences && s.chats == 0,

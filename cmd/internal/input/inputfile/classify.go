@@ -9,9 +9,9 @@ import (
 	"io"
 	"regexp"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog/rows"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/eventfile"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
@@ -128,5 +128,5 @@ func isTraces(prefix []byte) bool {
 // tracesError returns the error of a command that cannot read traces.
 func (f *File) tracesError() error {
 	return fmt.Errorf(`%s contains OpenTelemetry traces, but this command reads only events and chat logs; to inspect the traces, `+
-		`run "bot-exporter check %s", and to count them, send them to the receiver`, DisplayName(f.Name), cli.ShellQuote(f.Name))
+		`run "bot-exporter check %s", and to count them, send them to the receiver`, DisplayName(f.Name), console.ShellQuote(f.Name))
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/eventfile"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
 // File is an input file, which is opened when it is first needed.
@@ -38,7 +39,7 @@ type File struct {
 
 	cfg     config.Config
 	options chatlog.Options
-	std     cli.Stdio
+	std     console.Stdio
 	logger  *slog.Logger // receives the progress if standard error is not a terminal
 
 	commandForPipe string // see cli.AnalysisFlags.CommandForPipe
@@ -54,7 +55,7 @@ type File struct {
 }
 
 // New returns the file that the flags select, or nil if they select none.
-func New(flags *cli.AnalysisFlags, cfg config.Config, std cli.Stdio, logger *slog.Logger) (*File, error) {
+func New(flags *cli.AnalysisFlags, cfg config.Config, std console.Stdio, logger *slog.Logger) (*File, error) {
 	name, err := flags.File()
 	if err != nil {
 		return nil, explainArguments(err, flags)
@@ -164,7 +165,7 @@ func (f *File) openContent(ctx context.Context) error {
 	if info, err := os.Stat(f.Name); err == nil && info.Mode().IsRegular() {
 		f.total.Store(uint64(info.Size()))
 	}
-	input, err := cli.OpenInput(ctx, f.Name, f.std.In, func(raw io.Reader) (io.Reader, error) {
+	input, err := console.OpenInput(ctx, f.Name, f.std.In, func(raw io.Reader) (io.Reader, error) {
 		return decode(countingReader{raw, &f.done})
 	})
 	if err != nil {
@@ -188,7 +189,7 @@ func (r countingReader) Read(p []byte) (int, error) {
 
 // ShowProgress reports how much of the file has been processed, until stop is called.
 func (f *File) ShowProgress(task string) (stop func()) {
-	return cli.ShowProgress(f.std.Err, f.logger, task, func() (done, total uint64) {
+	return console.ShowProgress(f.std.Err, f.logger, task, func() (done, total uint64) {
 		done = f.done.Load()
 		total = f.total.Load()
 		if done >= total {
@@ -217,7 +218,7 @@ func (f *File) Apply(ctx context.Context, set count.Applier, order count.Order) 
 		return count.Result{}, err
 	}
 	if f.binary {
-		return count.Result{}, cli.UnreadableError{Err: f.tracesError()}
+		return count.Result{}, console.UnreadableError{Err: f.tracesError()}
 	}
 	defer f.ShowProgress("processing events")()
 	if f.Log != nil {

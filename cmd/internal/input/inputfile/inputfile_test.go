@@ -19,6 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
 const (
@@ -34,7 +35,7 @@ const (
 
 func openInput(t *testing.T, in io.Reader) *File {
 	t.Helper()
-	f := &File{Name: "-", cfg: config.Defaults(), std: cli.Stdio{In: in, Err: io.Discard}, logger: slog.New(slog.DiscardHandler)}
+	f := &File{Name: "-", cfg: config.Defaults(), std: console.Stdio{In: in, Err: io.Discard}, logger: slog.New(slog.DiscardHandler)}
 	t.Cleanup(f.Close)
 	require.NoError(t, f.Open(t.Context()))
 	return f
@@ -91,7 +92,7 @@ func TestFileOfTracesIsNamedAsSuch(t *testing.T) {
 	for _, content := range []string{jsonSpans, `{"resourceMetrics": []}` + "\n" + jsonSpans, utf16(jsonSpans), binarySpans, consoleSpans} {
 		_, err := openInput(t, strings.NewReader(content)).Apply(t.Context(), collectors.New(collectors.Defaults()), count.FileOrder)
 		require.ErrorContains(t, err, "standard input contains OpenTelemetry traces", "%q", content)
-		require.Equal(t, content == binarySpans, errors.As(err, new(cli.UnreadableError)), "only binary input exits with 2")
+		require.Equal(t, content == binarySpans, errors.As(err, new(console.UnreadableError)), "only binary input exits with 2")
 	}
 }
 
@@ -139,13 +140,13 @@ func TestOpenDescribesAChatLogUnlessItIsQuiet(t *testing.T) {
 	for _, quiet := range []bool{false, true} {
 		var stderr, want strings.Builder
 		content := "timestamp,question,answer\n2026-03-09T10:00:00Z,hi,hello\n"
-		f := File{Name: "-", Quiet: quiet, std: cli.Stdio{In: strings.NewReader(content), Err: &stderr}, logger: slog.New(slog.DiscardHandler)}
+		f := File{Name: "-", Quiet: quiet, std: console.Stdio{In: strings.NewReader(content), Err: &stderr}, logger: slog.New(slog.DiscardHandler)}
 		require.NoError(t, f.Open(t.Context()))
 		require.NotEmpty(t, f.Log.Summary.Warnings)
 		if !quiet {
 			fmt.Fprintln(&want, strings.Join(f.Log.Summary.Lines(), "\n"))
 			for _, text := range f.Log.Summary.Warnings {
-				cli.Stdio{Err: &want}.Warn(text)
+				console.Stdio{Err: &want}.Warn(text)
 			}
 		}
 		require.Equal(t, want.String(), stderr.String())
@@ -217,7 +218,7 @@ func TestOpenReportsUnusableInput(t *testing.T) {
 		"closed pipe": io.MultiReader(strings.NewReader(table), iotest.ErrReader(io.ErrClosedPipe)),
 		"failed to read the chat log standard input": strings.NewReader(strings.ReplaceAll(table, "bot,", "agent,")),
 	} {
-		f := File{Name: "-", Quiet: true, std: cli.Stdio{In: in}}
+		f := File{Name: "-", Quiet: true, std: console.Stdio{In: in}}
 		_, err := f.Apply(t.Context(), new(recorder), count.TimeOrder)
 		require.ErrorContains(t, err, want)
 		f.Close()

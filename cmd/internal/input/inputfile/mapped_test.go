@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
@@ -47,7 +47,7 @@ func TestMappingAppliesToAPossibleChatLogOnlyIfItYieldsAnEvent(t *testing.T) {
 		for source, path := range map[string]string{"pipe": "-", "file": testutil.TempFile(t, "input", c.content)} {
 			t.Run(name+" in a "+source, func(t *testing.T) {
 				var stderr strings.Builder
-				std := cli.Stdio{In: strings.NewReader(c.content), Err: &stderr}
+				std := console.Stdio{In: strings.NewReader(c.content), Err: &stderr}
 				f := &File{Name: path, TestsMapping: c.testsMapping, cfg: cfg, std: std, logger: slog.New(slog.DiscardHandler)}
 				defer f.Close()
 				if c.column != "" {

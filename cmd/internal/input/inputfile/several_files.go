@@ -15,6 +15,7 @@ import (
 	"unicode"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
 
@@ -103,7 +104,7 @@ func (f *File) containerError(kind string, container fs.FS, dir, unpack string) 
 	pattern, names, total := mostCommonPattern(container)
 	if total == 0 {
 		const remedy = "pass a single file with events or a chat log, or save a workbook as CSV"
-		return cli.UnreadableError{Err: fmt.Errorf("%s is %s without CSV, TSV or JSON files; %s", f.Name, kind, remedy)}
+		return console.UnreadableError{Err: fmt.Errorf("%s is %s without CSV, TSV or JSON files; %s", f.Name, kind, remedy)}
 	}
 	set := fileSet{names: names, words: quotePath(filepath.Clean(dir)) + "/" + pattern, utf16: isUTF16(container, names[0])}
 	goal := fmt.Sprintf("combine its %d data files, if they have the same columns in the same order", total)
@@ -112,7 +113,7 @@ func (f *File) containerError(kind string, container fs.FS, dir, unpack string) 
 	} else if len(names) < total {
 		goal = fmt.Sprintf("combine %d of its %d data files, if they have the same columns in the same order", len(names), total)
 	}
-	return cli.UnreadableError{Err: fmt.Errorf("%s is %s; pass a single file. To %s, run:\n  %s%s | %s",
+	return console.UnreadableError{Err: fmt.Errorf("%s is %s; pass a single file. To %s, run:\n  %s%s | %s",
 		f.Name, kind, goal, unpack, set.printCommand(), f.commandForPipe)}
 }
 
@@ -180,5 +181,5 @@ func quotePath(path string) string {
 	if strings.HasPrefix(first, "-") || strings.Contains(first, "=") {
 		path = "./" + path
 	}
-	return cli.ShellQuote(path)
+	return console.ShellQuote(path)
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
@@ -32,7 +33,7 @@ func openArguments(t *testing.T, cfg config.Config, stderr io.Writer, args ...st
 	flags := cli.AddAnalysisFlags(app.Command("read", ""), cli.AnalysisCommand{})
 	_, err := app.Parse(append([]string{"read"}, args...))
 	require.NoError(t, err)
-	f, err := New(flags, cfg, cli.Stdio{Err: stderr}, slog.New(slog.NewTextHandler(stderr, nil)))
+	f, err := New(flags, cfg, console.Stdio{Err: stderr}, slog.New(slog.NewTextHandler(stderr, nil)))
 	if f == nil || err != nil {
 		return nil, err
 	}
@@ -64,7 +65,7 @@ tie/a.csv tie/b.json export-unzipped`) {
 		"csv/a.csv csv/b.csv csv/c.csv", "csv/a.csv csv/c.csv", "csv/a.csv missing", "little/a.csv a=b/a.csv", "mixed/c/.4.csv mixed/c/2.csv",
 	} {
 		_, err := openArguments(t, config.Defaults(), io.Discard, strings.Fields(args)...)
-		fmt.Fprintf(&out, "== %s (unreadable: %t)\n%v\n", args, errors.As(err, new(cli.UnreadableError)), err)
+		fmt.Fprintf(&out, "== %s (unreadable: %t)\n%v\n", args, errors.As(err, new(console.UnreadableError)), err)
 	}
 	golden.File(t, path, strings.ReplaceAll(out.String(), cli.SuggestedProgram(), "bot-exporter"))
 }

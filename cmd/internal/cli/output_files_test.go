@@ -2,7 +2,6 @@ package cli
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"io"
 	"os"
@@ -12,24 +11,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
-
-// Cancellation must interrupt both a blocked read and an endless input.
-func TestInputStopsWhenContextIsCanceled(t *testing.T) {
-	silent, w := io.Pipe()
-	defer w.Close()
-	for _, name := range []string{"-", "/dev/zero"} {
-		ctx, cancel := context.WithCancel(t.Context())
-		err := WithTextInput(ctx, name, silent, func(r io.Reader) error {
-			cancel()
-			_, err := io.Copy(io.Discard, r)
-			return err
-		})
-		require.ErrorIs(t, err, context.Canceled, name)
-	}
-}
 
 // The output file appears complete or not at all, and an invalid name is reported before any work
 // is done.
@@ -90,21 +75,10 @@ func TestOutputIsCompressedByItsExtensionAndCanBeReadAgain(t *testing.T) {
 		require.NoError(t, WithOutput(name, &stdio, write))
 		raw, _ := os.ReadFile(name)
 		require.Equal(t, magic, string(raw[:min(2, len(raw))]))
-		require.NoError(t, WithTextInput(t.Context(), name, &stdio, func(r io.Reader) error {
+		require.NoError(t, console.WithTextInput(t.Context(), name, &stdio, func(r io.Reader) error {
 			text, err := io.ReadAll(r)
 			require.Equal(t, "text", string(text), name)
 			return err
 		}))
-	}
-}
-
-func TestUnreadableInputIsNamed(t *testing.T) {
-	enterTempDir(t)
-	open := func(io.Reader) (io.Reader, error) { return nil, syscall.ENOENT }
-	for name, want := range map[string]string{"missing": "open missing", ".": "failed to read .", "": "failed to read standard input"} {
-		err := WithInput(t.Context(), name, nil, open, func(r io.Reader) error { _, err := io.ReadAll(r); return err })
-		require.EqualError(t, err, want+": no such file or directory")
-		require.ErrorAs(t, err, new(UnreadableError))
-		require.ErrorIs(t, err, syscall.ENOENT)
 	}
 }

@@ -1,0 +1,28 @@
+// Package console has what the commands and the readers of their input share for talking to a user: the standard streams, a
+// progress bar, and the formatting of counts and shell words.
+package console
+
+import (
+	"fmt"
+	"io"
+	"os"
+)
+
+// Stdio holds the standard streams of a command, so that tests can replace them.
+type Stdio struct {
+	In       io.Reader
+	Out, Err io.Writer
+}
+
+// Warn prints a warning on standard error.
+func (s Stdio) Warn(text string) { fmt.Fprintln(s.Err, "bot-exporter: warning:", text) }
+
+// IsTerminal reports whether w is a terminal or another character device.
+func IsTerminal(w io.Writer) bool {
+	f, ok := w.(*os.File)
+	if !ok {
+		return false
+	}
+	info, err := f.Stat()
+	return err == nil && info.Mode()&os.ModeCharDevice != 0
+}
