@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/suggest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
@@ -33,11 +33,11 @@ func TestDeadBotIsNoticedWithoutTicks(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			died := time.Now().Add(-silence)
 			run := serveUntil(t, died)
-			from := input.TimeFlag("from", died.Add(time.Hour))
+			from := suggest.TimeFlag("from", died.Add(time.Hour))
 			for _, flags := range []string{"", from, "--max-events=2000", "--max-events=2000 " + from} {
 				assert.Regexp(t, `100% of \d+ expected chats`, run("why BotTrafficStopped "+flags), flags)
 			}
-			assert.Contains(t, run("verdict --too-few=pass "+input.TimeFlag("from", died.Add(-time.Hour))), "exit code 3\n")
+			assert.Contains(t, run("verdict --too-few=pass "+suggest.TimeFlag("from", died.Add(-time.Hour))), "exit code 3\n")
 		})
 	}
 }
@@ -45,9 +45,9 @@ func TestDeadBotIsNoticedWithoutTicks(t *testing.T) {
 func TestVerdictDoesNotApproveAfterASilenceThatIsLongerThanTheHistory(t *testing.T) {
 	died := time.Now().AddDate(0, 0, -10)
 	run := serveUntil(t, died)
-	command := "verdict --too-few=pass " + input.TimeFlag("from", died.Add(-4*time.Hour))
+	command := "verdict --too-few=pass " + suggest.TimeFlag("from", died.Add(-4*time.Hour))
 	assert.Contains(t, run(command), "exit code 1: no events have arrived since")
-	assert.NotContains(t, run(command+" "+input.TimeFlag("to", died)), "exit code")
+	assert.NotContains(t, run(command+" "+suggest.TimeFlag("to", died)), "exit code")
 }
 
 func TestVerdictDoesNotApproveACanaryOfADeadBot(t *testing.T) {

@@ -16,10 +16,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check/emptypanels"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check/explain"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/eventfile"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
@@ -78,7 +77,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		cfg, err := settings.Config(std.Warn)
 		broker.InheritStream(settings)
 		source, natsErr := broker.SourceOptionsFor(cfg)
-		file, fileErr := inputfile.New(flags, cfg, std, slog.New(slog.DiscardHandler))
+		file, fileErr := inputflags.NewFile(flags, cfg, std, slog.New(slog.DiscardHandler))
 		explainer, traceErr := traceSettings(std.Warn)
 		err = errors.Join(err, natsErr, fileErr, traceErr)
 		switch {
@@ -92,8 +91,8 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		c := &checker{Linter: lint.New(cfg.Events), traces: explainer, patternCounts: map[string]int{}, strict: *strict,
 			kpis: cfg.KPIs, filter: eventFilter{bot: flags.Bot, channel: flags.Channel}}
 		var spanErr error
-		c.filter.span, spanErr = input.ParseTimeRange(flags.From, "to", flags.To, cfg.KPIs.Session.Location)
-		_, err = inputfile.ChatLogOptions(flags, "", cfg.KPIs.Session.Location) // Invalid flags are an error with --nats, too.
+		c.filter.span, spanErr = inputflags.ParseTimeRange(flags.From, "to", flags.To, cfg.KPIs.Session.Location)
+		_, err = inputflags.ChatLogOptions(flags, "", cfg.KPIs.Session.Location) // Invalid flags are an error with --nats, too.
 		if err = errors.Join(err, spanErr); err != nil {
 			return 2, err
 		}

@@ -14,7 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check/emptypanels"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check/explain"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
@@ -29,7 +29,7 @@ func checkText(text string) (*checker, error) {
 	app := kingpin.New("", "")
 	flags := cli.AddAnalysisFlags(app.Command("check", ""), cli.AnalysisCommand{})
 	kingpin.MustParse(app.Parse([]string{"check", "-"}))
-	file, err := inputfile.New(flags, cfg, console.Stdio{In: strings.NewReader(text)}, nil)
+	file, err := inputflags.NewFile(flags, cfg, console.Stdio{In: strings.NewReader(text)}, nil)
 	if err == nil {
 		err = c.checkFile(context.Background(), file, io.Discard)
 	}

@@ -15,9 +15,7 @@ func (d *daemon) startCauseSearch(ctx context.Context, background *tasks, eng *e
 	}
 	stream := d.newStreamReader(eng)
 	stream.nats.Name = "bot-exporter causes"
-	events := func() input.Events {
-		return input.Events{Config: eng.ConfiguredSettings(), NATS: stream.nats, Stream: stream.source}
-	}
+	events := func() input.Events { return *stream.input() }
 	finder := causes.New(causes.Config{Engine: eng, Events: events, Log: d.log.Logger})
 	eng.Registry().MustRegister(finder)
 	d.finder = finder

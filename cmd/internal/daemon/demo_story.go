@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/suggest"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
@@ -101,7 +101,7 @@ func (s demoStory) rushStart() time.Time { return s.incident.At.Add(-time.Hour) 
 
 // incidentFlags returns the flags that point why at the open incident.
 func (s demoStory) incidentFlags() []string {
-	return []string{"--bot=" + s.incident.Bot, input.TimeFlag("from", s.incident.At)}
+	return []string{"--bot=" + s.incident.Bot, suggest.TimeFlag("from", s.incident.At)}
 }
 
 // adjust lowers the traffic of the early weeks, and replaces the simulator's frequent short provider

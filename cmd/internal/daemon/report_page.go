@@ -8,6 +8,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/reportcmd"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/report/promsource"
@@ -18,7 +19,7 @@ import (
 type reportFlags struct {
 	enabled       bool
 	chatDownloads bool
-	prometheus    *reportcmd.PrometheusFlags
+	prometheus    *inputflags.PrometheusFlags
 }
 
 func addReportFlags(c cli.FlagSet) *reportFlags {
@@ -28,7 +29,7 @@ func addReportFlags(c cli.FlagSet) *reportFlags {
 	c.Flag("web.enable-chat-downloads", "Let readers of /report download the chats behind its figures, with their chat IDs. "+
 		"Requires authentication in --web.config.file, unless the exporter listens only on loopback and has no reverse proxy.").
 		BoolVar(&f.chatDownloads)
-	f.prometheus = reportcmd.AddPrometheusFlags(c, "URL of the Prometheus server from which /report reads the KPIs, such as "+
+	f.prometheus = inputflags.AddPrometheusFlags(c, "URL of the Prometheus server from which /report reads the KPIs, such as "+
 		"http://prometheus:9090. By default, /report reads the history that the exporter keeps under --storage.path.")
 	return f
 }
@@ -62,8 +63,8 @@ func (d *daemon) reportConfig(eng *engine.Engine, store engine.Store) (reportpag
 	c := reportpage.Config{Zone: session.Location, Windows: session.Windows, Log: d.log.Logger, Cause: d.pageOptions.Cause}
 	c.Releases = d.pageOptions.Releases
 	flags := slices.Concat(d.pageOptions.ConnectionFlags, d.pageOptions.SettingFlags, d.pageOptions.WhyFlags)
-	c.Why = reportcmd.SuggestWhy(flags)
-	c.Chats = reportcmd.SuggestChats(flags)
+	c.Why = reportcmd.Why(flags)
+	c.Chats = reportcmd.Chats(flags)
 	if d.report.chatDownloads {
 		c.Downloads = chatDownloads{d.newStreamReader(eng), *d.webFlags.WebConfigFile}
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/reportcmd"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/throttle"
@@ -44,15 +43,21 @@ func (d *daemon) newStreamReader(eng *engine.Engine) *streamReader {
 	return s
 }
 
+// input returns the stream with the engine's current settings. Each read opens its own connection and consumer, and logs nothing.
+func (s *streamReader) input() *input.Events {
+	in := input.Events{Config: s.engine.ConfiguredSettings(), NATS: s.nats, Stream: s.source}
+	return in.WithoutLog()
+}
+
 func (s *streamReader) extent(ctx context.Context) (stream.Extent, error) {
-	return reportcmd.StreamExtent(ctx, s.nats, s.source)
+	return s.input().Extent(ctx)
 }
 
 // events returns the stream as a source that leaves time and memory for the engine. It calls cancel if memory runs
 // short. o.Progress must be set.
 func (s *streamReader) events(cancel context.CancelCauseFunc, period report.Period, o count.StreamOptions) *report.Events {
 	o.Progress = throttle.Progress(s.engine, cancel, o.Progress)
-	return reportcmd.StreamSource(s.engine.ConfiguredSettings(), s.nats, s.source, period, o)
+	return s.input().ReportSource(period, o)
 }
 
 // replay calculates a report from all events in the stream.

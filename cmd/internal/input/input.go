@@ -1,16 +1,12 @@
-// Package input selects and reads the historical events for the analysis commands, from a file or from the stream. Its
+// Package input reads the historical events for the analysis commands, from a file or from the stream. Its
 // subdirectories parse event files and chat logs, and apply the events to the collectors.
 package input
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"time"
 
-	"github.com/alecthomas/kingpin/v2"
-
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
@@ -20,27 +16,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Flags select the historical events to read and the settings to count them with.
-type Flags struct {
-	*cli.AnalysisFlags
-	Settings  *cli.SettingFlags
-	logs      *cli.LogFlags
-	broker    *cli.NATSFlags
-	partition *cli.PartitionFlags
-}
-
-// AddFlags adds the flags of a command that reads either a file or the stream. The argument
-// level is the default log level.
-func AddFlags(cmd *kingpin.CmdClause, level string, c cli.AnalysisCommand) *Flags {
-	return &Flags{
-		AnalysisFlags: cli.AddAnalysisFlags(cmd, c), Settings: cli.AddStoredSettingFlags(cmd), logs: cli.AddLogFlags(cmd, level),
-		broker: cli.AddNATSFlags(cmd), partition: cli.AddPartitionFlags(cmd),
-	}
-}
-
-// defaultBudget is a number of messages that takes a few seconds to read and less than 300 MB to analyze.
-const defaultBudget = 1_000_000
-
 // archiveAge is the silence after which a stream is taken for an archive, such as a restored backup, rather than for an outage.
 const archiveAge = 28 * 24 * time.Hour
 
@@ -48,34 +23,17 @@ const archiveAge = 28 * 24 * time.Hour
 type Events struct {
 	Std    console.Stdio
 	Config config.Config
-	Log    cli.Logger
+	Log    *slog.Logger
 	NATS   jetstream.Config
 	Stream jetstream.Options
 	File   *inputfile.File // if nil, the stream is read
 	Budget uint64          // size of the largest stream that the why and verdict commands read whole
-	// check is the command line that validates the same input. It is empty if the exporter itself reads the stream.
-	check        string
-	mappingFlags []string // see cli.SettingFlags.SuggestedMapping
-	storagePath  string
+
+	CheckCommand  string   // the command line that validates the same input; empty if the exporter itself reads the stream
+	MappingFlags  []string // the shell-quoted flags that give another command the same mapping
+	CheckpointDir string   // holds the checkpoints of the exporter that counts the stream; may be empty
 
 	warnedOfLegacy bool
-}
-
-// NewEvents returns the input that the flags select. The name identifies the NATS connection. The
-// caller must close the input.
-func (f *Flags) NewEvents(std console.Stdio, name string) (*Events, error) {
-	in := &Events{Std: std, Log: f.logs.NewLogger(std.Err), Budget: defaultBudget, storagePath: f.Settings.StoragePath()}
-	var errs [4]error
-	in.Config, errs[0] = f.Settings.Config(in.Log.WarnConfig)
-	f.Settings.WarnIfTZIgnored(in.Config, in.Log.WarnConfig)
-	f.broker.InheritStream(f.Settings)
-	in.Stream, errs[1] = f.broker.SourceOptionsFor(in.Config)
-	in.Config.Partition, _, errs[2] = f.partition.Apply(&in.Stream)
-	in.File, errs[3] = inputfile.New(f.AnalysisFlags, in.Config, std, in.Log.Logger)
-	in.NATS = f.broker.ConnectionConfig(name, nil) // No logger is needed, because count.Stream reports connection problems.
-	in.check = f.checkCommand(in)
-	in.mappingFlags = f.Settings.SuggestedMapping(in.Config)
-	return in, errors.Join(errs[:]...)
 }
 
 // Close releases the file, if there is one.
@@ -91,7 +49,7 @@ func (in *Events) IsChatLog() bool { return in.File != nil && in.File.Log != nil
 // WithoutLog returns a copy of the input that logs nothing.
 func (in *Events) WithoutLog() *Events {
 	quiet := *in
-	quiet.Log.Logger = slog.New(slog.DiscardHandler)
+	quiet.Log = slog.New(slog.DiscardHandler)
 	return &quiet
 }
 
@@ -108,7 +66,7 @@ func (in *Events) WarnAboutLegacySettings(set *collectors.Set) {
 func (in *Events) Connect(ctx context.Context) (source *jetstream.Source, disconnect func(), err error) {
 	options := in.Stream
 	options.Failed = &jetstream.LastError{}
-	options.Logger = in.Log.Logger
+	options.Logger = in.Log
 	connection := in.NATS
 	connection.Observer.Failed = options.Failed.Set
 	nc, err := jetstream.Connect(ctx, connection)
@@ -121,6 +79,16 @@ func (in *Events) Connect(ctx context.Context) (source *jetstream.Source, discon
 		return nil, nil, err
 	}
 	return source, nc.Close, nil
+}
+
+// Extent describes the stream without reading its messages or logging anything.
+func (in *Events) Extent(ctx context.Context) (stream.Extent, error) {
+	source, disconnect, err := in.WithoutLog().Connect(ctx)
+	if err != nil {
+		return stream.Extent{}, err
+	}
+	defer disconnect()
+	return source.Extent(ctx)
 }
 
 // OpenLargeStream returns the stream if it has more than the given number of messages. The source is nil for a smaller

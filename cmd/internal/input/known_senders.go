@@ -1,7 +1,6 @@
 package input
 
 import (
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
@@ -10,10 +9,10 @@ import (
 // KnownSenders returns the senders that the exporter in --storage.path has counted, which reveal a help desk that stopped before the
 // events that are read. It returns nil if the input is not that exporter's stream.
 func (in *Events) KnownSenders() collectors.Senders {
-	if in.storagePath == "" || in.File != nil {
+	if in.CheckpointDir == "" || in.File != nil {
 		return nil
 	}
-	cp, counters, err := storage.LoadCounters(cli.CheckpointDir(in.storagePath))
+	cp, counters, err := storage.LoadCounters(in.CheckpointDir)
 	if err != nil {
 		in.Log.Info("failed to read the exporter's counters", "err", err)
 		return nil

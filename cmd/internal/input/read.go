@@ -71,7 +71,7 @@ func (in *Events) Read(ctx context.Context, set *collectors.Set, o ReadOptions) 
 	rejected := sumCounter(set, collectors.EventsRejected) - o.Scope.countExcluded(read.rejections)
 	if rejected > 0 {
 		const text = "rejected events are missing from the results"
-		in.Log.Warn(text+"; to see why they were rejected, run this command", "command", in.checkAllCommand(read.StreamSize), "events", rejected)
+		in.Log.Warn(text+"; to see why they were rejected, run this command", "command", in.CheckAllCommand(read.StreamSize), "events", rejected)
 		warning := fmt.Sprintf("%s (%s); %s", text, console.Plural(int(rejected), "event"), in.rejectionHint(read.StreamSize))
 		read.Warnings = append(read.Warnings, warning)
 	}
@@ -84,7 +84,7 @@ func (in *Events) readFile(ctx context.Context, set *collectors.Set) (ReadResult
 		in.Log.Warn("event file has problems with times or order", "details", text)
 	}
 	if err == nil {
-		err = CheckHasEvents(in.File, in.mappingFlags, counted, set)
+		err = CheckHasEvents(in.File, in.MappingFlags, counted, set)
 	}
 	if err == nil && set.Clock() == 0 {
 		err = fmt.Errorf(`no event in %s has a time; set the "time" attribute on every event`, inputfile.DisplayName(in.File.Name))
@@ -95,7 +95,7 @@ func (in *Events) readFile(ctx context.Context, set *collectors.Set) (ReadResult
 func (in *Events) readStream(ctx context.Context, set *collectors.Set, o ReadOptions) (ReadResult, error) {
 	var done, all atomic.Uint64
 	if o.Progress == nil {
-		stop := console.ShowProgress(in.Std.Err, in.Log.Logger, "processing events", func() (uint64, uint64) { return done.Load(), all.Load() })
+		stop := console.ShowProgress(in.Std.Err, in.Log, "processing events", func() (uint64, uint64) { return done.Load(), all.Load() })
 		defer stop()
 		o.Progress = func(n, total uint64) {
 			done.Store(n)
@@ -110,12 +110,12 @@ func (in *Events) readStream(ctx context.Context, set *collectors.Set, o ReadOpt
 	if in.Config.Mapping != nil && len(o.Ranges) > 0 && o.MaxMessages == 0 { // The history can be the whole stream.
 		o.ChatHistory = in.Config.KPIs.Session.OriginRetention()
 	}
-	counted, err := count.Stream(ctx, in.Config, set, source, in.Log.Logger, o.StreamOptions)
+	counted, err := count.Stream(ctx, in.Config, set, source, in.Log, o.StreamOptions)
 	read := ReadResult{Until: counted.Opened, Expired: counted.Expired, StreamSize: max(all.Load(), o.Extent.Messages)}
 	read.Traces = counted.Traces
 	read.rejections = counted.Dated
 	advice := adviseMapping(in.Config.Mapping == nil && in.Config.Partition.Count == 0)
-	isEmpty := in.check != "" && sumCounter(set, collectors.Events) == 0 // The exporter has its own warnings.
+	isEmpty := in.CheckCommand != "" && sumCounter(set, collectors.Events) == 0 // The exporter has its own warnings.
 	subjects := strings.Join(in.Stream.Subjects, ",")
 	switch {
 	case err != nil:

@@ -14,6 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
@@ -44,11 +45,11 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		"fails if the new samples would conflict with existing samples.").Bool()
 	dry := cmd.Flag("dry-run", "Process all events and print the number of samples and bytes that would be written, "+
 		"without saving or sending the samples.").Bool()
-	flags := input.AddFlags(cmd, "info", cli.AnalysisCommand{
+	flags := inputflags.Add(cmd, "info", cli.AnalysisCommand{
 		From: "Start of the period to write. By default, the period starts at the first event, ignoring isolated events that are much " +
 			"older than the rest. " + report.TimeHelp,
 		To: "End of the period to write. Defaults to now for the stream, to the last event for an event file, and to the time at " +
-			"which the last chat closes for a chat log. With --format=blocks, the last 3 hours before now are never written. " + input.ToHelp +
+			"which the last chat closes for a chat log. With --format=blocks, the last 3 hours before now are never written. " + inputflags.ToHelp +
 			" If the value is the name of a format, this flag is equivalent to --format.",
 		Format: "Type of output. \"openmetrics\", the default, writes OpenMetrics text. \"blocks\" writes TSDB blocks to the data " +
 			"directory of Prometheus, which loads them within a minute. \"remote-write\" sends the samples with the Prometheus remote " +
@@ -68,7 +69,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		}
 		b.Events, errs[0] = flags.NewEvents(std, "bot-exporter backfill")
 		defer b.Close()
-		b.labels, errs[1] = ParseLabels(b.Config.Labels(), *labels, b.Log.WarnConfig)
+		b.labels, errs[1] = ParseLabels(b.Config.Labels(), *labels, flags.WarnConfig)
 		if errs[1] != nil {
 			errs[1] = fmt.Errorf("invalid --label: %w", errs[1])
 		}
@@ -135,7 +136,7 @@ func parseRange(step time.Duration, from, endFlag, end string, zone *time.Locati
 	if step < time.Second || step%time.Second != 0 {
 		return r, fmt.Errorf("invalid --step=%s: expected a whole number of seconds, at least 1s", step)
 	}
-	span, err := input.ParseTimeRange(from, endFlag, end, zone)
+	span, err := inputflags.ParseTimeRange(from, endFlag, end, zone)
 	r.From = span.From
 	r.Until = span.To
 	return r, err
@@ -188,7 +189,7 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 	if err != nil {
 		return err
 	}
-	stop := console.ShowProgress(b.Std.Err, b.Log.Logger, "writing samples", h.Progress)
+	stop := console.ShowProgress(b.Std.Err, b.Log, "writing samples", h.Progress)
 	err = write(h)
 	stop()
 	if err != nil {

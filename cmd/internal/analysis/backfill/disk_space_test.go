@@ -7,12 +7,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 )
 
 func TestBackfillChecksFreeDiskSpace(t *testing.T) {
-	b := backfiller{Events: &input.Events{Log: cli.Logger{Logger: slog.New(slog.DiscardHandler)}}}
+	b := backfiller{Events: &input.Events{Log: slog.New(slog.DiscardHandler)}}
 	require.NoError(t, b.prepareWrite(&Recording{}, 1, t.TempDir()))
 	require.ErrorContains(t, b.prepareWrite(&Recording{}, math.MaxInt64, t.TempDir()), "not enough disk space")
 }

@@ -20,7 +20,7 @@ import (
 )
 
 func (b *backfiller) toRemote(ctx context.Context, url string, client *http.Client, resume string) error {
-	o := RemoteOptions{URL: url, Client: client, Labels: b.labels, Native: b.native, Log: b.Log.Logger}
+	o := RemoteOptions{URL: url, Client: client, Labels: b.labels, Native: b.native, Log: b.Log}
 	size := dryRunOutput{}
 	if b.dryRun {
 		o.Client = &http.Client{Transport: &size}

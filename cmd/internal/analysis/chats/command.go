@@ -13,6 +13,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
@@ -22,9 +23,9 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("chats", "Export one row per chat for further analysis.\n\n"+
 		"Reads all events in the NATS stream, or in a file, and writes a table for use in a "+
 		"spreadsheet or notebook. Chats are counted in the same way as in the metrics, so the column totals match the KPIs.")
-	flags := input.AddFlags(cmd, "warn", cli.AnalysisCommand{
+	flags := inputflags.Add(cmd, "warn", cli.AnalysisCommand{
 		From: "Include only chats that started at or after this time. " + report.TimeHelp,
-		To:   "Include only chats that started up to this time. " + input.ToHelp,
+		To:   "Include only chats that started up to this time. " + inputflags.ToHelp,
 		Format: "Output format. \"csv\" is standard CSV. \"excel\" is a tab-separated variant that Excel opens correctly with any " +
 			"regional settings. \"json\" is an array with one object per chat. The default is csv, whatever the name of the --output file.",
 		KeepsDefault: []string{".json", ".excel"},
@@ -45,8 +46,8 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			return 2, err
 		}
 		defer in.Close()
-		format := flags.Format(in.Log.WarnConfig)
-		span, err := input.ParseTimeRange(flags.From, "to", flags.To, in.Config.KPIs.Session.Location)
+		format := flags.Format(flags.WarnConfig)
+		span, err := inputflags.ParseTimeRange(flags.From, "to", flags.To, in.Config.KPIs.Session.Location)
 		if err != nil {
 			return 2, err
 		}

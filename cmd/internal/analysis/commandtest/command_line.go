@@ -16,6 +16,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
@@ -74,7 +75,7 @@ func RunLine(t *testing.T, register Register, line string) string {
 func NewInput(t *testing.T, args ...string) *input.Events {
 	t.Helper()
 	app := kingpin.New("test", "")
-	flags := input.AddFlags(app.Command("read", ""), "warn", cli.AnalysisCommand{})
+	flags := inputflags.Add(app.Command("read", ""), "warn", cli.AnalysisCommand{})
 	_, err := app.Parse(append([]string{"read"}, args...))
 	require.NoError(t, err)
 	in, err := flags.NewEvents(console.Stdio{Err: io.Discard}, "test")

@@ -17,7 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
@@ -36,7 +36,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 	flags := cli.AddAnalysisFlags(cmd, cli.AnalysisCommand{
 		File:    cli.InputFileHelp,
 		From:    "Skip the events before this time. " + report.TimeHelp,
-		To:      "Skip the events after this time. " + input.ToHelp,
+		To:      "Skip the events after this time. " + inputflags.ToHelp,
 		Format:  "Output format: text (the Prometheus text format, which is the default) or openmetrics.",
 		Formats: []string{"text", "openmetrics"},
 	})
@@ -47,8 +47,8 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			return 2, err
 		}
 		settings.WarnIfTZIgnored(cfg, std.Warn)
-		span, spanErr := input.ParseTimeRange(flags.From, "to", flags.To, cfg.KPIs.Session.Location)
-		file, err := inputfile.New(flags, cfg, std, slog.New(slog.DiscardHandler))
+		span, spanErr := inputflags.ParseTimeRange(flags.From, "to", flags.To, cfg.KPIs.Session.Location)
+		file, err := inputflags.NewFile(flags, cfg, std, slog.New(slog.DiscardHandler))
 		if err = errors.Join(err, spanErr); err != nil {
 			return 2, err
 		}

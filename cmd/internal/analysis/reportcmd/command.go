@@ -1,5 +1,4 @@
 // Package reportcmd implements the report command. It chooses the source of the data, and exporter/report calculates the report.
-// The page /report uses the same sources and suggests the same commands.
 package reportcmd
 
 import (
@@ -17,9 +16,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
-	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
-	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
@@ -31,15 +30,15 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		"--storage.path, it uses the exporter's history where it can, as the page /report does. If you give a "+
 		"file with events or a chat log, the report is calculated from that file instead. If you set --prometheus.url, the report queries "+
 		"Prometheus, and its values are estimates.")
-	prometheus := AddPrometheusFlags(cmd, httpclient.URLHelp)
+	prometheus := inputflags.AddPrometheusFlags(cmd, httpclient.URLHelp)
 	by := cmd.Flag("by", "Break down the KPIs by a comma-separated list of these values: "+strings.Join(report.Groupings(), ", ")+
 		". The list can contain only one of day, week and month.").PlaceHolder("LIST").String()
 	chatValue := cmd.Flag("chat-value", "Amount of money that you save when a chat needs no human agent, such as '4 EUR'. "+
 		"If this flag is set, the report shows the total savings after subtracting LLM costs.").PlaceHolder("AMOUNT").String()
-	flags := input.AddFlags(cmd, "warn", cli.AnalysisCommand{
+	flags := inputflags.Add(cmd, "warn", cli.AnalysisCommand{
 		From: "Start of the period. By default, the report covers last week, from Monday to Sunday, or the whole of a chat log. " +
 			report.TimeHelp,
-		To: "End of the period. Defaults to now. Requires --from, except for a chat log. " + input.ToHelp,
+		To: "End of the period. Defaults to now. Requires --from, except for a chat log. " + inputflags.ToHelp,
 		Format: "Output format: table, csv, json or html. The HTML report is a single file with charts that you can email or print. By " +
 			"default, the format follows the file extension of --output, or is table if the extension is .zst or is not a known format.",
 		Formats:      []string{"table", "csv", "json", "html"},
@@ -73,7 +72,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		if err != nil {
 			return 2, err
 		}
-		if _, err := input.ParseTimeRange(flags.From, "to", flags.To, in.Config.KPIs.Session.Location); err != nil {
+		if _, err := inputflags.ParseTimeRange(flags.From, "to", flags.To, in.Config.KPIs.Session.Location); err != nil {
 			return 2, err // fail before a long file is read
 		}
 		if in.File != nil {
@@ -86,15 +85,15 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			return 2, err
 		}
 		if o.Period.From.Year() < 1970 {
-			in.Log.WarnConfig(fmt.Sprintf("--from=%s is before 1970; check the year", flags.From))
+			flags.WarnConfig(fmt.Sprintf("--from=%s is before 1970; check the year", flags.From))
 		}
-		format := flags.Format(in.Log.WarnConfig)
+		format := flags.Format(flags.WarnConfig)
 		// CSV and JSON have the breakdowns, as the downloads of /report do, but not again for each day.
 		o.Detailed = format != "table" && !slices.ContainsFunc(o.By, report.IsStep)
 		o.RowsOnly = format != "table" && format != "html"
 		var events *report.Events
 		makeReport := func(o report.Options) (*report.Report, error) {
-			events = reportSource(in, input.ReadOptions{Scope: scopeOf(o.Period)})
+			events = in.ReportSource(o.Period, count.StreamOptions{})
 			if format == "html" {
 				o = o.Charted()
 			}
@@ -184,45 +183,6 @@ func reportPeriod(in *input.Events, from, to string) (report.Period, error) {
 	return report.ParsePeriod(cmp.Or(from, first.Format(time.DateOnly)), to, time.Now(), zone)
 }
 
-// scopeOf returns the scope of a report, which includes the period that it is compared with.
-func scopeOf(period report.Period) input.Scope {
-	return input.Scope{From: period.Previous(period.TimeRange).From, To: period.To}
-}
-
-// reportSource returns the events as a source for a report. A file must be open.
-func reportSource(in *input.Events, o input.ReadOptions) *report.Events {
-	reader := in
-	var last input.ReadResult
-	source := &report.Events{
-		Config: in.Config.KPIs,
-		Run: func(ctx context.Context, set *collectors.Set) (time.Time, error) {
-			read, err := reader.Read(ctx, set, o)
-			if err == nil {
-				reader.WarnAboutLegacySettings(set)
-			}
-			last = read
-			reader = in.WithoutLog() // The report may read the events again, which must not repeat the warnings.
-			return read.Until, err
-		},
-		Notes:  func() (about, warnings []string) { return nil, last.Warnings },
-		Traces: func() []tracesummary.Report { return last.Traces },
-	}
-	if in.File == nil {
-		source.Expired = func() bool { return last.Expired }
-		source.KnownSenders = in.KnownSenders
-		return source
-	}
-	source.FromFile = true
-	source.SinglePass = !in.File.Repeatable()
-	source.Finish = in.CloseLastChats
-	if in.File.Log != nil {
-		s := &in.File.Log.Summary
-		source.ChatLog = in.DescribeChatLog()
-		source.Notes = func() (about, warnings []string) { return s.Lines(), s.Warnings }
-	}
-	return source
-}
-
 // parseGroupings parses the value of --by.
 func parseGroupings(text string) ([]string, error) {
 	if text == "" {
@@ -243,4 +203,17 @@ func parseGroupings(text string) ([]string, error) {
 		return nil, fmt.Errorf("invalid --by=%s: expected only one of day, week and month", text)
 	}
 	return list, nil
+}
+
+// suggestCommands adds the suggested commands to a report of the input. Standard input gets none, because it cannot be read again.
+func suggestCommands(r *report.Report, f *inputflags.Flags, in *input.Events) {
+	if file, _ := f.File(); file == "-" { // NewEvents has reported the error
+		return
+	}
+	isScope := func(flag string) bool {
+		return strings.HasPrefix(flag, "--to=") || strings.HasPrefix(flag, "--channel=")
+	}
+	flags := slices.DeleteFunc(f.NewFollowUp(in, input.ReadResult{}).Flags, isScope)
+	r.Why = Why(flags)
+	r.Chats = Chats(flags)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
@@ -31,7 +32,7 @@ func TestReportSourceDescribesTheFile(t *testing.T) {
 		in := commandtest.NewInput(t, name)
 		t.Cleanup(in.Close)
 		require.NoError(t, in.File.Open(t.Context()))
-		source := reportSource(in, input.ReadOptions{})
+		source := in.ReportSource(report.Period{}, count.StreamOptions{})
 		_, err := source.Run(t.Context(), collectors.New(source.Config))
 		require.NoError(t, err)
 		require.True(t, source.FromFile)
@@ -48,7 +49,7 @@ func TestReportSourceDescribesTheFile(t *testing.T) {
 	require.Equal(t, in.File.Log.Summary.Warnings, warnings)
 	require.Equal(t, &report.ChatLog{NoUsers: true, NoHandovers: true, AlwaysAnswered: true, RowsAreChats: true, Columns: []string{"time", "question", "answer"}}, source.ChatLog)
 
-	require.True(t, reportSource(commandtest.NewInput(t, "-"), input.ReadOptions{}).SinglePass)
+	require.True(t, commandtest.NewInput(t, "-").ReportSource(report.Period{}, count.StreamOptions{}).SinglePass)
 }
 
 func TestHTMLReportSuggestsWhyUnlessItReadsAPipe(t *testing.T) {
@@ -89,7 +90,7 @@ func TestReportQueriesPrometheusWithTheSelector(t *testing.T) {
 	require.Equal(t, "exit code 2: cannot use both a file and --prometheus.url; choose one data source\n", commandtest.RunLine(t, Command, command+" three.ndjson"))
 	require.Regexp(t, "^exit code 2: .*missing.yml", commandtest.RunLine(t, Command, command+" --prometheus.config.file=missing.yml"))
 
-	flags := PrometheusFlags{URL: server.URL, Selector: `job="a"`}
+	flags := inputflags.PrometheusFlags{URL: server.URL, Selector: `job="a"`}
 	require.NoError(t, flags.CheckSelector())
 	source, err := flags.Source()
 	require.NoError(t, err)
@@ -105,7 +106,8 @@ func TestStreamSourceDescribesItsLastRead(t *testing.T) {
 	in := commandtest.NewInput(t, "--nats.url="+commandtest.ServeEvents(t, commandtest.ReleaseEvents()).URL())
 	var total uint64
 	options := count.StreamOptions{Progress: func(_, all uint64) { total = all }}
-	source := StreamSource(in.Config, in.NATS, in.Stream, report.Period{}, options)
+	in.CheckCommand = "" // as in the exporter
+	source := in.ReportSource(report.Period{}, options)
 	nc, err := jetstream.Connect(t.Context(), in.NATS)
 	require.NoError(t, err)
 	defer nc.Close()

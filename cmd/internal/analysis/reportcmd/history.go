@@ -36,7 +36,7 @@ func historySource(ctx context.Context, in *input.Events, storagePath string, o 
 		return nil
 	}
 	cp := stored.Checkpoint
-	extent, streamErr := StreamExtent(ctx, in.NATS, in.Stream)
+	extent, streamErr := in.Extent(ctx)
 	if reason := otherStream(in, cp, extent, streamErr == nil); reason != "" {
 		in.Log.Warn(skipped, "reason", reason)
 		return nil

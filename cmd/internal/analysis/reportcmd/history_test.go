@@ -65,7 +65,7 @@ func TestHistoryIsReadIfTheStreamIsUnavailable(t *testing.T) {
 func TestHistoryOfAQuietStreamReachesUpToNow(t *testing.T) {
 	url := "--nats.url=" + commandtest.ServeEvents(t, commandtest.TurnLines(time.Date(2026, 6, 30, 0, 0, 0, 0, time.UTC), "/v1 shop web a", "", "")).URL()
 	in := commandtest.NewInput(t, url)
-	extent, err := StreamExtent(t.Context(), in.NATS, in.Stream)
+	extent, err := in.Extent(t.Context())
 	require.NoError(t, err)
 	position := stream.Position{Stream: in.Stream.Stream, Subjects: in.Stream.Subjects, Created: extent.Created}
 	for unread := range uint64(2) {
@@ -86,7 +86,7 @@ func TestDataDirectoryIsEnoughForAnyStream(t *testing.T) {
 func TestHistoryIsReadOnlyIfItMatchesTheStreamAndTheSettings(t *testing.T) {
 	url := "--nats.url=" + commandtest.ServeEvents(t, commandtest.TurnLines(time.Date(2026, 6, 22, 0, 0, 0, 0, time.UTC), "/v1 shop web a", "", "")).URL()
 	in := commandtest.NewInput(t, url)
-	extent, err := StreamExtent(t.Context(), in.NATS, in.Stream)
+	extent, err := in.Extent(t.Context())
 	require.NoError(t, err)
 	position := stream.Position{Stream: in.Stream.Stream, Subjects: in.Stream.Subjects, Created: extent.Created}
 	dir := storageAfterUpgrade(t, in.Config, position)
@@ -133,7 +133,7 @@ func TestPauseBeforeTheUnreadMessagesIsNotMissingData(t *testing.T) {
 	resumed := time.Date(2026, 7, 3, 9, 0, 0, 0, time.UTC)
 	url := "--nats.url=" + commandtest.ServeEvents(t, commandtest.TurnLines(resumed, "/v1 shop web a", "", "")).URL()
 	in := commandtest.NewInput(t, url)
-	extent, err := StreamExtent(t.Context(), in.NATS, in.Stream)
+	extent, err := in.Extent(t.Context())
 	require.NoError(t, err)
 	position := stream.Position{Stream: in.Stream.Stream, Subjects: in.Stream.Subjects, Created: extent.Created}
 	command := "report --format=csv " + url + " --storage.path=" + storageAfterUpgrade(t, in.Config, position)

@@ -10,7 +10,7 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
@@ -32,10 +32,10 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		"attribute of its events. Requires --old.").PlaceHolder("RELEASE").StringVar(&o.new)
 	tolerances := addToleranceFlags(cmd)
 	gate := addGateFlags(cmd)
-	flags := input.AddFlags(cmd, "warn", cli.AnalysisCommand{
+	flags := inputflags.Add(cmd, "warn", cli.AnalysisCommand{
 		From: "Time of the release. Defaults to the time of the latest custom event named \"release\". If --new is set, defaults to " +
 			"the start of the first chat of the new release. " + report.TimeHelp,
-		To:      "Include only releases and chats up to this time. Defaults to now. " + input.ToHelp,
+		To:      "Include only releases and chats up to this time. Defaults to now. " + inputflags.ToHelp,
 		Format:  "Output format: text or json. By default, the format follows the file extension of --output.",
 		Formats: []string{"text", "json"},
 		Segment: true,
@@ -57,7 +57,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			}
 			flags.From = *since
 		}
-		span, err := input.ParseTimeRange(flags.From, "to", flags.To, zone)
+		span, err := inputflags.ParseTimeRange(flags.From, "to", flags.To, zone)
 		if err != nil {
 			return 2, err
 		}
@@ -67,7 +67,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		o.bot = flags.Bot
 		o.channel = flags.Channel
 		o.segment = flags.Segment
-		format := flags.Format(in.Log.WarnConfig)
+		format := flags.Format(flags.WarnConfig)
 		namesTwoReleases := o.old != "" && o.new != "" && o.old != o.new
 		if o.old+o.new != "" && !namesTwoReleases {
 			return 2, errors.New("--old and --new must be used together and must have different values")

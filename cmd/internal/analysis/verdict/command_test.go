@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/suggest"
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
@@ -15,7 +15,7 @@ func verdictText(t *testing.T, r Result, bot string) string {
 	t.Helper()
 	var out strings.Builder
 	r.Since = time.Date(2026, 3, 9, 8, 0, 0, 0, time.UTC)
-	require.NoError(t, printResult(&out, &r, bot, input.FollowUp{Program: "bot-exporter"}))
+	require.NoError(t, printResult(&out, &r, bot, suggest.FollowUp{Program: "bot-exporter"}))
 	return out.String()
 }
 

@@ -16,7 +16,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
@@ -174,7 +174,7 @@ func TestWaitFollowsARealStreamThroughAnOutage(t *testing.T) {
 
 	app := kingpin.New("bot-exporter", "")
 	cmd := app.Command("verdict", "")
-	g, flags := addGateFlags(cmd), input.AddFlags(cmd, "error", cli.AnalysisCommand{Formats: []string{"text"}})
+	g, flags := addGateFlags(cmd), inputflags.Add(cmd, "error", cli.AnalysisCommand{Formats: []string{"text"}})
 	_, err := app.Parse([]string{"verdict", "--too-few=wait", "--nats.url=" + url})
 	require.NoError(t, err)
 	var progress strings.Builder

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/rejections"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/suggest"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
@@ -20,7 +20,7 @@ import (
 
 // printResult prints the comparison for human readers, followed by the verdict and the next step.
 // The argument bot is the value of --bot.
-func printResult(out io.Writer, r *Result, bot string, next input.FollowUp) error {
+func printResult(out io.Writer, r *Result, bot string, next suggest.FollowUp) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	if next.Segment != "" {
 		fmt.Fprintf(w, "Only the chats of the segment \"%s\" were compared.\n", printable(next.Segment))
@@ -227,7 +227,7 @@ func printNotes(w io.Writer, r *Result) {
 }
 
 // printWorse prints the verdict for a release that is worse, and a command that looks for the cause.
-func printWorse(w io.Writer, r *Result, bot string, next input.FollowUp) {
+func printWorse(w io.Writer, r *Result, bot string, next suggest.FollowUp) {
 	changes := r.KPIs
 	if i := slices.IndexFunc(r.Bots, func(b BotResult) bool { return b.Verdict == Worse }); i >= 0 {
 		changes = r.Bots[i].KPIs
@@ -246,7 +246,7 @@ func printWorse(w io.Writer, r *Result, bot string, next input.FollowUp) {
 }
 
 // printDoubt prints the verdict for a release that is in doubt, and a command that looks for the cause of the first doubt.
-func printDoubt(w io.Writer, r *Result, bot string, next input.FollowUp) {
+func printDoubt(w io.Writer, r *Result, bot string, next suggest.FollowUp) {
 	if r.MoreChatsMayHelp {
 		fmt.Fprintf(w, "Verdict: the release is in doubt. Investigate the doubts above, or try again after %s.\n",
 			console.Plural(r.ChatsNeeded, "more chat"))
@@ -263,8 +263,8 @@ func printDoubt(w io.Writer, r *Result, bot string, next input.FollowUp) {
 	}
 }
 
-func printWhyCommand(w io.Writer, r *Result, bot, question string, next input.FollowUp) {
-	if input.IsSafeToPaste(question) { // the name can contain an evaluator or a currency
-		fmt.Fprintln(w, "To look for the cause, run:", next.Command(bot, "why", question, input.TimeFlag("from", r.Since)))
+func printWhyCommand(w io.Writer, r *Result, bot, question string, next suggest.FollowUp) {
+	if suggest.IsSafeToPaste(question) { // the name can contain an evaluator or a currency
+		fmt.Fprintln(w, "To look for the cause, run:", next.Command(bot, "why", question, suggest.TimeFlag("from", r.Since)))
 	}
 }

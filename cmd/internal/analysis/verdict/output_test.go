@@ -15,7 +15,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/suggest"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
@@ -40,7 +40,7 @@ func TestVerdictPrintsEveryPartOfAResult(t *testing.T) {
 	var out strings.Builder
 	show := func(title string) {
 		fmt.Fprintf(&out, "== %s\n", title)
-		require.NoError(t, printResult(&out, &r, "selected", input.FollowUp{Program: "bot-exporter", Segment: "acme", Check: "bot-exporter check"}))
+		require.NoError(t, printResult(&out, &r, "selected", suggest.FollowUp{Program: "bot-exporter", Segment: "acme", Check: "bot-exporter check"}))
 	}
 	show("several bots")
 	r.Bots = r.Bots[:1]
@@ -139,7 +139,7 @@ func TestEachToleranceHasItsOwnFlag(t *testing.T) {
 func TestVerdictDoesNotAskForMoreChatsIfTheReleasesShareNoUsers(t *testing.T) {
 	r := &Result{Comparison: Comparison{Verdict: TooFewChats, ChatsNeeded: 600, NoCommonUsers: true}}
 	var out strings.Builder
-	require.NoError(t, printResult(&out, r, "", input.FollowUp{}))
+	require.NoError(t, printResult(&out, r, "", suggest.FollowUp{}))
 	require.Contains(t, out.String(), "hardly any group of users in common")
 	require.Contains(t, out.String(), "accept this result with --too-few=pass")
 	require.NotContains(t, out.String(), "more chats")

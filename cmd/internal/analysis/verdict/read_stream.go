@@ -113,7 +113,7 @@ func findRelease(ctx context.Context, in *input.Events, source *jetstream.Source
 				}
 			}
 		})
-		_, err = count.Stream(ctx, in.Config, set, source, in.Log.Logger, count.StreamOptions{Ranges: []timetext.TimeRange{r}})
+		_, err = count.Stream(ctx, in.Config, set, source, in.Log, count.StreamOptions{Ranges: []timetext.TimeRange{r}})
 		return found, err
 	}
 	return lookback.Search(ctx, span, quiet, scan)

@@ -10,7 +10,7 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
@@ -26,10 +26,10 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 	link := cmd.Flag("chat-url", "URL template for opening a chat in your own chat viewer. If this flag is set, example "+
 		"chats are shown as links, with {chat} replaced by the chat ID.").PlaceHolder("URL").String()
 	maxEvents := addMaxEventsFlag(cmd)
-	flags := input.AddFlags(cmd, "warn", cli.AnalysisCommand{
+	flags := inputflags.Add(cmd, "warn", cli.AnalysisCommand{
 		From: "Earliest time at which the problem can have begun. By default, the command looks for the time of the most significant " +
 			"change. " + report.TimeHelp,
-		To:      "End of the period to analyze. Defaults to now. " + input.ToHelp,
+		To:      "End of the period to analyze. Defaults to now. " + inputflags.ToHelp,
 		Format:  "Output format: text or json. By default, the format follows the file extension of --output, or is text.",
 		Formats: []string{"text", "json"},
 		Segment: true,
@@ -42,8 +42,8 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			return 2, err
 		}
 		defer in.Close()
-		format := flags.Format(in.Log.WarnConfig)
-		span, err := input.ParseTimeRange(flags.From, "to", flags.To, in.Config.KPIs.Session.Location)
+		format := flags.Format(flags.WarnConfig)
+		span, err := inputflags.ParseTimeRange(flags.From, "to", flags.To, in.Config.KPIs.Session.Location)
 		if err != nil {
 			return 2, err
 		}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/suggest"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
@@ -27,7 +27,7 @@ type result struct {
 	link          string         // URL template in which {chat} stands for a chat ID; optional
 	zone          *time.Location
 	bot, channel  string // the values of --bot and --channel
-	next          input.FollowUp
+	next          suggest.FollowUp
 	read          coverage
 	unknownReason string // set if the input cannot measure the KPI
 }
@@ -71,7 +71,7 @@ func (r *result) writeText(out io.Writer) error {
 	if r.release != nil && !q.ServiceDesk {
 		step := fmt.Sprintf("The bot %s had a release at %s.", r.release.Bot, r.clock(r.release.At))
 		if r.Causes != nil && !r.fromRelease { // otherwise, verdict would only suggest this command again
-			step += " To check that release, run: " + r.next.Command(r.release.Bot, "verdict", input.TimeFlag("from", r.release.At))
+			step += " To check that release, run: " + r.next.Command(r.release.Bot, "verdict", suggest.TimeFlag("from", r.release.At))
 		}
 		steps = append(steps, step)
 	}
@@ -173,19 +173,19 @@ func (r *result) segmentSteps() (steps []string) {
 		c := &r.Causes[i]
 		if c.Values == nil && r.examinedOnlySegments() {
 			steps = append(steps, "Only segments were compared. To look for other causes, such as a topic, tool or model, run: "+
-				r.next.Command(r.bot, "why", r.question.KPI, input.TimeFlag("from", r.Since)))
+				r.next.Command(r.bot, "why", r.question.KPI, suggest.TimeFlag("from", r.Since)))
 		}
-		if v := c.Values; len(v) == 1 && v[0].Dimension == chats.Segment && c.Before.All > 0 && input.IsSafeToPaste(v[0].Name) {
+		if v := c.Values; len(v) == 1 && v[0].Dimension == chats.Segment && c.Before.All > 0 && suggest.IsSafeToPaste(v[0].Name) {
 			within := r.next
 			within.Segment = v[0].Name
 			steps = append(steps, fmt.Sprintf("To look for the cause within %s, run: %s", v,
-				within.Command(r.bot, "why", r.question.Name(), input.TimeFlag("from", r.Since))))
+				within.Command(r.bot, "why", r.question.Name(), suggest.TimeFlag("from", r.Since))))
 		}
 	}
 	if other := r.AlsoWorse; other != nil {
 		args := []string{"why", other.KPI}
 		if !r.from.IsZero() {
-			args = append(args, input.TimeFlag("from", r.from))
+			args = append(args, suggest.TimeFlag("from", r.from))
 		}
 		steps = append(steps, fmt.Sprintf("The %s also got worse. To look for the cause, run: %s",
 			strings.ToLower(other.KPI), r.next.Command(r.bot, args...)))

@@ -15,7 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/suggest"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
@@ -37,7 +37,7 @@ func fullResult(t *testing.T) *result {
 	return &result{
 		question: question, zone: zone, bot: "bank", link: "crm?a&chat={chat}", excludedAfter: december(3, 11, 50), excludedChats: 12,
 		release: &chats.Release{Bot: "shop", At: december(3, 7, 55)},
-		next:    input.FollowUp{Program: "bot-exporter", Check: "bot-exporter check"},
+		next:    suggest.FollowUp{Program: "bot-exporter", Check: "bot-exporter check"},
 		read: coverage{partial: true, zone: zone, extent: stream.Extent{Messages: 9000}, Sample: lookback.Sample{
 			Periods: []timetext.TimeRange{{From: december(2, 8, 0).Add(1), To: december(2, 12, 0).Add(1)}, {From: december(3, 7, 30)}},
 		}},

@@ -5,10 +5,10 @@ package count
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/eventfile"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -108,7 +108,7 @@ func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, ord
 // applySorted implements TimeOrder, and returns the order that it has used.
 func applySorted(ctx context.Context, s *eventSorter, decode func(func(*eventfile.Decoded) error) error, dated DatedRejections,
 	apply applyFunc) (order Order, err error) {
-	defer cli.JoinError(&err, s.sorter.Close)
+	defer func() { err = errors.Join(err, s.sorter.Close()) }()
 	order = TimeOrder
 	seenValid := false
 	err = decode(func(m *eventfile.Decoded) error {

@@ -45,7 +45,7 @@ var (
 // classify sets f.Kind from the start of the content. If the file is a chat log, classify reads all of it.
 func (f *File) classify(ctx context.Context) error {
 	decisive := eventKey
-	if f.cfg.Mapping != nil {
+	if f.Config.Mapping != nil {
 		decisive = jsonLine
 	}
 	prefix, err := peekPrefix(f.unread, decisive)
@@ -53,7 +53,7 @@ func (f *File) classify(ctx context.Context) error {
 		return err
 	}
 	f.isDump = eventfile.IsDump(prefix)
-	if f.cfg.Mapping != nil && jsonLine.Match(prefix) {
+	if f.Config.Mapping != nil && jsonLine.Match(prefix) {
 		prefix = bytes.Clone(prefix) // isMapped reads on
 		if mapped, err := f.isMapped(ctx, prefix); mapped || err != nil {
 			return err

@@ -4,21 +4,15 @@ package inputfile
 
 import (
 	"bufio"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"os"
-	"path/filepath"
-	"strings"
 	"sync/atomic"
-	"time"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog/times"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/eventfile"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -37,12 +31,12 @@ type File struct {
 	// IsLive keeps the order of a dump, because merging would wait for the end of the input.
 	IsLive bool
 
-	cfg     config.Config
-	options chatlog.Options
-	std     console.Stdio
-	logger  *slog.Logger // receives the progress if standard error is not a terminal
+	Config  config.Config
+	ChatLog chatlog.Options
+	Std     console.Stdio
+	Logger  *slog.Logger // receives the progress if standard error is not a terminal
 
-	commandForPipe string // see cli.AnalysisFlags.CommandForPipe
+	CommandForPipe string // the running command line, with standard input in place of its files
 
 	input       io.Closer
 	unread      *bufio.Reader // the events or traces; nil once Apply has read them
@@ -52,55 +46,6 @@ type File struct {
 	done, total atomic.Uint64
 
 	warnedOfTempFile bool
-}
-
-// New returns the file that the flags select, or nil if they select none.
-func New(flags *cli.AnalysisFlags, cfg config.Config, std console.Stdio, logger *slog.Logger) (*File, error) {
-	name, err := flags.File()
-	if err != nil {
-		return nil, explainArguments(err, flags)
-	}
-	if name == "" {
-		return nil, nil
-	}
-	options, err := ChatLogOptions(flags, name, cfg.KPIs.Session.Location)
-	options.Session = &cfg.KPIs.Session
-	return &File{Name: name, cfg: cfg, options: options, std: std, logger: logger, commandForPipe: flags.CommandForPipe()}, err
-}
-
-// ChatLogOptions returns the settings for reading the named file as a chat log.
-func ChatLogOptions(flags *cli.AnalysisFlags, file string, zone *time.Location) (chatlog.Options, error) {
-	o := chatlog.Options{Zone: zone, Bot: cmp.Or(flags.Bot, botName(file)), Channel: flags.Channel}
-	var errs []error
-	for _, v := range flags.Columns {
-		if err := o.SetColumn(v); err != nil {
-			errs = append(errs, fmt.Errorf("invalid --column: %w", err))
-		}
-	}
-	for _, v := range flags.Roles {
-		if err := o.SetRole(v); err != nil {
-			errs = append(errs, fmt.Errorf("invalid --role: %w", err))
-		}
-	}
-	if flags.DateOrder != "" {
-		var err error
-		o.DateOrder, err = times.ParseOrder(flags.DateOrder)
-		if err != nil {
-			errs = append(errs, fmt.Errorf("invalid --date-order: %w", err))
-		}
-	}
-	return o, errors.Join(errs...)
-}
-
-// botName derives the name of a bot from the name of its chat log, such as "shop" from
-// "exports/shop.csv.gz".
-func botName(file string) string {
-	name := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(file), ".gz"), ".zst")
-	name = strings.TrimSuffix(name, filepath.Ext(name))
-	if name == "" || name == "-" || strings.HasPrefix(file, "/dev/") {
-		return "bot"
-	}
-	return name
 }
 
 // DisplayName returns the name of a file for use in messages.
@@ -127,10 +72,10 @@ func (f *File) Open(ctx context.Context) error {
 		return nil
 	}
 	for _, line := range f.Log.Summary.Lines() {
-		fmt.Fprintln(f.std.Err, line)
+		fmt.Fprintln(f.Std.Err, line)
 	}
 	for _, text := range f.Log.Summary.Warnings {
-		f.std.Warn(text)
+		f.Std.Warn(text)
 	}
 	return nil
 }
@@ -139,7 +84,7 @@ func (f *File) readChatLog(ctx context.Context, in io.Reader) error {
 	if !f.Quiet {
 		defer f.ShowProgress("reading the chat log")()
 	}
-	log, err := chatlog.Read(ctx, in, f.options)
+	log, err := chatlog.Read(ctx, in, f.ChatLog)
 	if err != nil {
 		return f.text.chatLogError(f.Name, err)
 	}
@@ -165,7 +110,7 @@ func (f *File) openContent(ctx context.Context) error {
 	if info, err := os.Stat(f.Name); err == nil && info.Mode().IsRegular() {
 		f.total.Store(uint64(info.Size()))
 	}
-	input, err := console.OpenInput(ctx, f.Name, f.std.In, func(raw io.Reader) (io.Reader, error) {
+	input, err := console.OpenInput(ctx, f.Name, f.Std.In, func(raw io.Reader) (io.Reader, error) {
 		return decode(countingReader{raw, &f.done})
 	})
 	if err != nil {
@@ -189,7 +134,7 @@ func (r countingReader) Read(p []byte) (int, error) {
 
 // ShowProgress reports how much of the file has been processed, until stop is called.
 func (f *File) ShowProgress(task string) (stop func()) {
-	return console.ShowProgress(f.std.Err, f.logger, task, func() (done, total uint64) {
+	return console.ShowProgress(f.Std.Err, f.Logger, task, func() (done, total uint64) {
 		done = f.done.Load()
 		total = f.total.Load()
 		if done >= total {
@@ -231,13 +176,13 @@ func (f *File) Apply(ctx context.Context, set count.Applier, order count.Order) 
 	}
 	text := f.Content(ctx)
 	f.unread = nil
-	result, err := count.File(ctx, f.cfg, set, text, order)
+	result, err := count.File(ctx, f.Config, set, text, order)
 	if f.Kind == Traces && result.Valid() == 0 {
 		return result, f.tracesError()
 	}
 	if result.TempFileErr != nil && !f.warnedOfTempFile {
 		f.warnedOfTempFile = true
-		f.logger.Warn("failed to use a temporary file; sorted the events in memory instead", "err", result.TempFileErr)
+		f.Logger.Warn("failed to use a temporary file; sorted the events in memory instead", "err", result.TempFileErr)
 	}
 	return result, err
 }

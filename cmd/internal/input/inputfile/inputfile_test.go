@@ -2,6 +2,7 @@ package inputfile
 
 import (
 	"bytes"
+	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
@@ -14,7 +15,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -35,7 +35,7 @@ const (
 
 func openInput(t *testing.T, in io.Reader) *File {
 	t.Helper()
-	f := &File{Name: "-", cfg: config.Defaults(), std: console.Stdio{In: in, Err: io.Discard}, logger: slog.New(slog.DiscardHandler)}
+	f := &File{Name: "-", Config: config.Defaults(), Std: console.Stdio{In: in, Err: io.Discard}, Logger: slog.New(slog.DiscardHandler)}
 	t.Cleanup(f.Close)
 	require.NoError(t, f.Open(t.Context()))
 	return f
@@ -64,10 +64,13 @@ func TestOpenClassifiesByContent(t *testing.T) {
 		for _, extension := range []string{"", ".gz"} {
 			t.Run(name+extension, func(t *testing.T) {
 				var file bytes.Buffer
-				require.NoError(t, cli.WithCompression(extension, &file, func(w io.Writer) error {
+				if extension == "" {
+					file.WriteString(c.content)
+				} else {
+					w := gzip.NewWriter(&file)
 					_, err := io.WriteString(w, c.content)
-					return err
-				}))
+					require.NoError(t, errors.Join(err, w.Close()))
+				}
 				f := openInput(t, &file)
 				require.Equal(t, c.want, f.Kind)
 				require.Equal(t, name == "plain text", f.PlainTextError() != nil)
@@ -111,36 +114,11 @@ func (r *recorder) Apply(stored int64, e *event.Event, _ *event.Reject) collecto
 	return collectors.Counted
 }
 
-func TestFlagsAndSettingsApplyToAChatLog(t *testing.T) {
-	t.Chdir(t.TempDir())
-	writeFile(t, "shop.csv", "chat_id,ref,timestamp,role,text\n1,r,03/04/2026 10:00:00,user,hi\n1,r,03/04/2026 10:00:02,zed,hello\n")
-	cfg := config.Defaults()
-	cfg.KPIs.Session.Location = time.FixedZone("JST", 9*3600)
-	for flags, want := range map[string]string{
-		"--date-order=dmy": "2026-04-03 01:00:02 shop web 1 message.bot",
-		"--date-order=mdy --bot=bank --channel=sms --column=chat=ref": "2026-03-04 01:00:02 bank sms r message.bot",
-	} {
-		f, err := openArguments(t, cfg, io.Discard, strings.Fields("shop.csv --role=zed=bot "+flags)...)
-		require.NoError(t, err)
-		var got recorder
-		result, err := f.Apply(t.Context(), &got, count.TimeOrder)
-		require.NoError(t, err)
-		require.EqualValues(t, 2, result.Messages)
-		require.Equal(t, want, got[1])
-	}
-	writeFile(t, "events", oneEvent)
-	for _, flag := range []string{"--column=nonsense", "--role=nonsense", "--date-order=nonsense"} {
-		_, err := openArguments(t, cfg, io.Discard, "events", flag)
-		require.ErrorContains(t, err, "nonsense")
-		require.ErrorContains(t, err, strings.TrimSuffix(flag, "=nonsense"))
-	}
-}
-
 func TestOpenDescribesAChatLogUnlessItIsQuiet(t *testing.T) {
 	for _, quiet := range []bool{false, true} {
 		var stderr, want strings.Builder
 		content := "timestamp,question,answer\n2026-03-09T10:00:00Z,hi,hello\n"
-		f := File{Name: "-", Quiet: quiet, std: console.Stdio{In: strings.NewReader(content), Err: &stderr}, logger: slog.New(slog.DiscardHandler)}
+		f := File{Name: "-", Quiet: quiet, Std: console.Stdio{In: strings.NewReader(content), Err: &stderr}, Logger: slog.New(slog.DiscardHandler)}
 		require.NoError(t, f.Open(t.Context()))
 		require.NotEmpty(t, f.Log.Summary.Warnings)
 		if !quiet {
@@ -154,10 +132,18 @@ func TestOpenDescribesAChatLogUnlessItIsQuiet(t *testing.T) {
 	}
 }
 
-func TestBotIsNamedAfterItsChatLog(t *testing.T) {
-	for file, want := range map[string]string{"a/shop.csv.gz": "shop", "my.shop.json.zst": "my.shop", "-": "bot", ".csv": "bot", "/dev/fd/63": "bot"} {
-		require.Equal(t, want, botName(file), file)
-	}
+func writeFile(t *testing.T, name, content string) {
+	t.Helper()
+	require.NoError(t, os.WriteFile(name, []byte(content), 0o600))
+}
+
+// openEvents opens the file named events. Messages and logs go to stderr.
+func openEvents(t *testing.T, cfg config.Config, stderr io.Writer) *File {
+	t.Helper()
+	f := &File{Name: "events", Config: cfg, Std: console.Stdio{Err: stderr}, Logger: slog.New(slog.NewTextHandler(stderr, nil))}
+	t.Cleanup(f.Close)
+	require.NoError(t, f.Open(t.Context()))
+	return f
 }
 
 func TestOnlyEventsFromAPipeCannotBeReadAgain(t *testing.T) {
@@ -170,8 +156,7 @@ func TestOnlyEventsFromAPipeCannotBeReadAgain(t *testing.T) {
 	writeFile(t, "events", content)
 	cfg := config.Defaults()
 	cfg.Events.TypePrefix = "acme."
-	f, err := openArguments(t, cfg, io.Discard, "events")
-	require.NoError(t, err)
+	f := openEvents(t, cfg, io.Discard)
 	require.True(t, f.Repeatable())
 	for range 2 {
 		result, err := f.Apply(t.Context(), new(recorder), count.TimeOrder)
@@ -181,7 +166,7 @@ func TestOnlyEventsFromAPipeCannotBeReadAgain(t *testing.T) {
 		require.EqualValues(t, len(content), f.total.Load(), "size")
 	}
 	require.NoError(t, os.Remove("events"))
-	_, err = f.Apply(t.Context(), new(recorder), count.TimeOrder)
+	_, err := f.Apply(t.Context(), new(recorder), count.TimeOrder)
 	require.ErrorContains(t, err, "no such file")
 }
 
@@ -190,8 +175,7 @@ func TestSortingInMemoryIsLoggedOnce(t *testing.T) {
 	t.Setenv("TMPDIR", "missing")
 	writeFile(t, "events", strings.Repeat(strings.Replace(oneEvent, "/b", strings.Repeat("/b", 60), 1), 17_000))
 	var log strings.Builder
-	f, err := openArguments(t, config.Defaults(), &log, "events")
-	require.NoError(t, err)
+	f := openEvents(t, config.Defaults(), &log)
 	for range 2 {
 		_, err := f.Apply(t.Context(), new(recorder), count.TimeOrder)
 		require.NoError(t, err)
@@ -218,7 +202,7 @@ func TestOpenReportsUnusableInput(t *testing.T) {
 		"closed pipe": io.MultiReader(strings.NewReader(table), iotest.ErrReader(io.ErrClosedPipe)),
 		"failed to read the chat log standard input": strings.NewReader(strings.ReplaceAll(table, "bot,", "agent,")),
 	} {
-		f := File{Name: "-", Quiet: true, std: console.Stdio{In: in}}
+		f := File{Name: "-", Quiet: true, Std: console.Stdio{In: in}}
 		_, err := f.Apply(t.Context(), new(recorder), count.TimeOrder)
 		require.ErrorContains(t, err, want)
 		f.Close()

@@ -25,12 +25,12 @@ func (f *File) isMapped(ctx context.Context, prefix []byte) (mapped bool, err er
 	switch {
 	case !rows.IsTable(prefix) && !isTraces(prefix):
 		return true, nil
-	case len(f.options.Columns) > 0:
+	case len(f.ChatLog.Columns) > 0:
 		return false, nil
 	case f.TestsMapping && startsWithJSON.Match(prefix):
 		return true, nil
 	}
-	decoder := mapping.NewDecoder(f.cfg.Mapping, f.cfg.Events)
+	decoder := mapping.NewDecoder(f.Config.Mapping, f.Config.Events)
 	if f.IsRegular() {
 		mapped, err = eventfile.YieldsEvent(f.unread, decoder)
 		err = errors.Join(err, f.input.Close(), f.openContent(ctx))
@@ -44,7 +44,7 @@ func (f *File) isMapped(ctx context.Context, prefix []byte) (mapped bool, err er
 
 // warnOfUnusedMapping says why a chat log or a file of traces is read without the mapping, unless the user has asked for that.
 func (f *File) warnOfUnusedMapping(prefix []byte) {
-	if f.cfg.Mapping == nil || len(f.options.Columns) > 0 {
+	if f.Config.Mapping == nil || len(f.ChatLog.Columns) > 0 {
 		return
 	}
 	reason := "because it does not start with JSON; if the file has your bots' own messages, save them as JSON without other text"
@@ -52,5 +52,5 @@ func (f *File) warnOfUnusedMapping(prefix []byte) {
 		reason = "which yields no valid event from it; if the file has your bots' own messages, " +
 			"run the check command with --mapping.file to see why"
 	}
-	f.std.Warn(fmt.Sprintf("reading %s without the mapping, %s", DisplayName(f.Name), reason))
+	f.Std.Warn(fmt.Sprintf("reading %s without the mapping, %s", DisplayName(f.Name), reason))
 }

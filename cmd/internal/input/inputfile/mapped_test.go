@@ -48,10 +48,10 @@ func TestMappingAppliesToAPossibleChatLogOnlyIfItYieldsAnEvent(t *testing.T) {
 			t.Run(name+" in a "+source, func(t *testing.T) {
 				var stderr strings.Builder
 				std := console.Stdio{In: strings.NewReader(c.content), Err: &stderr}
-				f := &File{Name: path, TestsMapping: c.testsMapping, cfg: cfg, std: std, logger: slog.New(slog.DiscardHandler)}
+				f := &File{Name: path, TestsMapping: c.testsMapping, Config: cfg, Std: std, Logger: slog.New(slog.DiscardHandler)}
 				defer f.Close()
 				if c.column != "" {
-					require.NoError(t, f.options.SetColumn(c.column))
+					require.NoError(t, f.ChatLog.SetColumn(c.column))
 				}
 				require.NoError(t, f.Open(t.Context()))
 				require.Equal(t, c.want, f.Kind)

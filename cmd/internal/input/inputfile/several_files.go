@@ -14,7 +14,6 @@ import (
 	"syscall"
 	"unicode"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
@@ -55,9 +54,9 @@ func (s fileSet) hasExtension(extension string) bool {
 	return slices.ContainsFunc(s.names, func(name string) bool { return strings.EqualFold(filepath.Ext(name), extension) })
 }
 
-// explainArguments adds advice to the error for several file arguments, provided that they all name files.
-func explainArguments(err error, flags *cli.AnalysisFlags) error {
-	set := fileSet{names: flags.Files()}
+// ExplainArguments adds advice to the error for several file arguments, provided that they all name files.
+func ExplainArguments(err error, names []string, commandForPipe string) error {
+	set := fileSet{names: names}
 	var words []string
 	for _, name := range set.names {
 		if !isRegular(name) || strings.ContainsFunc(name, unicode.IsControl) {
@@ -77,7 +76,7 @@ func explainArguments(err error, flags *cli.AnalysisFlags) error {
 	}
 	set.utf16 = isUTF16(os.DirFS(dir), filepath.Base(first))
 	return fmt.Errorf("%w. To combine files that have the same columns in the same order, run:\n  %s | %s",
-		err, set.printCommand(), flags.CommandForPipe())
+		err, set.printCommand(), commandForPipe)
 }
 
 // explainContainer replaces the error for a directory or a zip archive with advice. It returns any other error unchanged.
@@ -114,7 +113,7 @@ func (f *File) containerError(kind string, container fs.FS, dir, unpack string) 
 		goal = fmt.Sprintf("combine %d of its %d data files, if they have the same columns in the same order", len(names), total)
 	}
 	return console.UnreadableError{Err: fmt.Errorf("%s is %s; pass a single file. To %s, run:\n  %s%s | %s",
-		f.Name, kind, goal, unpack, set.printCommand(), f.commandForPipe)}
+		f.Name, kind, goal, unpack, set.printCommand(), f.CommandForPipe)}
 }
 
 // mostCommonPattern returns the glob, such as */*.json, that matches the most data files. The other files usually describe the

@@ -1,4 +1,4 @@
-package input
+package inputflags
 
 import (
 	"io"
@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
@@ -42,30 +43,17 @@ func TestFollowUpCommandKeepsTheInputAndTheSettings(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			app := kingpin.New("bot-exporter", "")
-			flags := AddFlags(app.Command("why", ""), "error", cli.AnalysisCommand{Formats: []string{"text"}})
+			flags := Add(app.Command("why", ""), "error", cli.AnalysisCommand{Formats: []string{"text"}})
 			_, err := app.Parse(append([]string{"why"}, c.args...))
 			require.NoError(t, err)
 			in, err := flags.NewEvents(console.Stdio{Err: io.Discard}, "test")
 			require.NoError(t, err)
 			require.EqualValues(t, 1_000_000, in.Budget, "the documented default of --max-events")
 			want := cli.SuggestedProgram() + " verdict --bot=shop" + strings.ReplaceAll(c.want, "DIR", dir)
-			next := flags.NewFollowUp(in, ReadResult{})
+			next := flags.NewFollowUp(in, input.ReadResult{})
 			require.Equal(t, want, next.Command("shop", "verdict"))
 			require.NotContains(t, next.Check, "partition", "the check command has no such flags")
 			require.Equal(t, in.File == nil, slices.Contains(strings.Fields(next.Check), "--nats"), next.Check)
 		})
-	}
-}
-
-func TestFollowUpCommandQuotesOrOmitsUnusualBotNames(t *testing.T) {
-	for bot, want := range map[string]string{
-		"":           "",
-		"my shop":    " --bot='my shop'",
-		"$(date)":    " --bot='$(date)'",
-		"it's":       "",
-		`a\`:         "",
-		"two\nlines": "",
-	} {
-		require.Equal(t, "bot-exporter why 'Containment rate'"+want, FollowUp{Program: "bot-exporter"}.Command(bot, "why", "Containment rate"))
 	}
 }

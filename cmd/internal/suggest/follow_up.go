@@ -1,11 +1,10 @@
-package input
+// Package suggest builds the command lines that an output or a page suggests as the next step.
+package suggest
 
 import (
-	"slices"
 	"strings"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
@@ -18,23 +17,6 @@ type FollowUp struct {
 	Flags   []string // shell-quoted
 	Segment string   // the value of --segment, which only some commands have
 	Check   string   // the command line that shows why events are rejected
-}
-
-// NewFollowUp returns the builder for commands that read the input. The commands name credential
-// files, but never contain a credential.
-func (f *Flags) NewFollowUp(in *Events, read ReadResult) FollowUp {
-	next := FollowUp{Program: cli.SuggestedProgram(), Flags: slices.Concat(f.SuggestedFlags(), f.Settings.SuggestedFlags(in.Config))}
-	next.Segment = f.Segment
-	next.Check = in.checkAllCommand(read.StreamSize)
-	if in.File == nil {
-		source, _ := f.broker.SourceOptionsFor(in.Config) // NewEvents has reported the error
-		next.Flags = append(next.Flags, cli.ConnectionFlags(cli.WithAbsolutePaths(in.NATS), source)...)
-	}
-	next.Flags = slices.Concat(next.Flags, f.partition.SuggestedFlags(), f.Settings.SuggestedStoragePath(in.Config))
-	if span, err := ParseTimeRange("", "to", f.To, in.Config.KPIs.Session.Location); err == nil && f.To != "" {
-		next.Flags = append([]string{TimeFlag("to", span.To)}, next.Flags...)
-	}
-	return next
 }
 
 // Command returns the command line with the given arguments, restricted to a bot unless bot is empty.

@@ -22,7 +22,7 @@ func TestReportSuggestsOnlyWhyCommandsThatWork(t *testing.T) {
 		"unsupported KPI":      {"Unique users", "shop", "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.Equal(t, c.want, SuggestWhy([]string{"--nats.stream=S"})(c.kpi, report.Pair{Bot: c.bot, Channel: c.channel}, day))
+			require.Equal(t, c.want, Why([]string{"--nats.stream=S"})(c.kpi, report.Pair{Bot: c.bot, Channel: c.channel}, day))
 		})
 	}
 }

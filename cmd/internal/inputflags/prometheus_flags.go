@@ -1,19 +1,12 @@
-package reportcmd
+package inputflags
 
 import (
-	"context"
 	"fmt"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
-	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/report/promsource"
-	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // PrometheusFlags select the Prometheus server from which a report is calculated.
@@ -51,24 +44,4 @@ func (f *PrometheusFlags) CheckSelector() error {
 		return fmt.Errorf("invalid --prometheus.selector: %w", err)
 	}
 	return nil
-}
-
-// StreamSource returns the source that the report command uses for a stream, for use in another command.
-// The source opens its own connection and consumer each time it is read, and it logs nothing. Its warnings are those for
-// a report of the given period.
-func StreamSource(cfg config.Config, nats jetstream.Config, source jetstream.Options, period report.Period,
-	o count.StreamOptions) *report.Events {
-	in := &input.Events{Config: cfg, NATS: nats, Stream: source}
-	return reportSource(in.WithoutLog(), input.ReadOptions{StreamOptions: o, Scope: scopeOf(period)})
-}
-
-// StreamExtent describes a stream without reading its messages.
-func StreamExtent(ctx context.Context, nats jetstream.Config, options jetstream.Options) (stream.Extent, error) {
-	in := &input.Events{NATS: nats, Stream: options}
-	source, disconnect, err := in.WithoutLog().Connect(ctx)
-	if err != nil {
-		return stream.Extent{}, err
-	}
-	defer disconnect()
-	return source.Extent(ctx)
 }
