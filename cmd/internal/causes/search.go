@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/throttle"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
+	"github.com/bot-exporter/bot-exporter/exporter/input/count"
+	"github.com/bot-exporter/bot-exporter/exporter/throttle"
 )
 
 // limits bound one search.

@@ -12,9 +12,9 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check/emptypanels"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check/explain"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input/spool"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+	"github.com/bot-exporter/bot-exporter/exporter/input/chatlog"
+	"github.com/bot-exporter/bot-exporter/exporter/input/spool"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 )

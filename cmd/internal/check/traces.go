@@ -10,7 +10,7 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input/eventfile"
+	"github.com/bot-exporter/bot-exporter/exporter/input/eventfile"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/diagnostics"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"

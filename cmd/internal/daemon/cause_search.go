@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/causes"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
+	"github.com/bot-exporter/bot-exporter/exporter/input"
 )
 
 // startCauseSearch looks for the causes of open incidents, unless --no-web.report has turned off all replays.

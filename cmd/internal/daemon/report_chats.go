@@ -14,11 +14,11 @@ import (
 	toolkit "github.com/prometheus/exporter-toolkit/web"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/throttle"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/input/count"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/throttle"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 	"github.com/bot-exporter/bot-exporter/exporter/web/reportpage"

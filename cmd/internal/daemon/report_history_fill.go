@@ -7,13 +7,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/throttle"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/input"
+	"github.com/bot-exporter/bot-exporter/exporter/input/count"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/throttle"
 )
 
 const (

@@ -5,14 +5,14 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/throttle"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
+	"github.com/bot-exporter/bot-exporter/exporter/input"
+	"github.com/bot-exporter/bot-exporter/exporter/input/count"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/throttle"
 )
 
 // maxReportMessages is the size of the largest stream that /report replays. A replay builds a second

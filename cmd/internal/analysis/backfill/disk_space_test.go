@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/exporter/input"
 )
 
 func TestBackfillChecksFreeDiskSpace(t *testing.T) {

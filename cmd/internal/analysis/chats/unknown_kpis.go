@@ -3,10 +3,10 @@ package chats
 import (
 	"strings"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/input"
 )
 
 var requiredSignals = collectors.RequiredSignals(collectors.Catalog())

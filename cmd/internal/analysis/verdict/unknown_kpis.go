@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/input"
 )
 
 // hideDictatedKPIs lists the KPIs that the layout of a chat log dictates as not measured. The verdict stays the same,

@@ -7,7 +7,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
+	"github.com/bot-exporter/bot-exporter/exporter/input"
 )
 
 // readDecoded is like readSample, but reads again if a name in the scope matches only after URL decoding. The alerts encode the

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/input"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
+	"github.com/bot-exporter/bot-exporter/exporter/input"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 

@@ -1,0 +1,47 @@
+package input
+
+import (
+	"context"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/input/count"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
+)
+
+// ReportSource returns the events as a source for a report. Its warnings are those for the given period and the period that it is
+// compared with. A file must be open.
+func (in *Events) ReportSource(period report.Period, limits count.StreamOptions) *report.Events {
+	o := ReadOptions{StreamOptions: limits, Scope: Scope{From: period.Previous(period.TimeRange).From, To: period.To}}
+	reader := in
+	var last ReadResult
+	source := &report.Events{
+		Config: in.Config.KPIs,
+		Run: func(ctx context.Context, set *collectors.Set) (time.Time, error) {
+			read, err := reader.Read(ctx, set, o)
+			if err == nil {
+				reader.WarnAboutLegacySettings(set)
+			}
+			last = read
+			reader = in.WithoutLog() // The report may read the events again, which must not repeat the warnings.
+			return read.Until, err
+		},
+		Notes:  func() (about, warnings []string) { return nil, last.Warnings },
+		Traces: func() []tracesummary.Report { return last.Traces },
+	}
+	if in.File == nil {
+		source.Expired = func() bool { return last.Expired }
+		source.KnownSenders = in.KnownSenders
+		return source
+	}
+	source.FromFile = true
+	source.SinglePass = !in.File.Repeatable()
+	source.Finish = in.CloseLastChats
+	if in.File.Log != nil {
+		s := &in.File.Log.Summary
+		source.ChatLog = in.DescribeChatLog()
+		source.Notes = func() (about, warnings []string) { return s.Lines(), s.Warnings }
+	}
+	return source
+}
