@@ -143,7 +143,7 @@ linters:
     rules:
       - path: _test\.go
         linters: [bodyclose, errcheck, gocritic, gosec, lll, unparam]
-      - path: ^(exporter/testutil|cmd/internal/analysis/commandtest)/
+      - path: ^(exporter/testutil|exporter/analysis/analysistest|cmd/internal/analysis/commandtest)/
         linters: [gosec]
       - source: '`|//nolint|"specversion"' # raw strings, directives and example events cannot be wrapped
         linters: [lll]

@@ -16,7 +16,7 @@ import (
 	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -232,10 +232,10 @@ func TestReportListsFiredAlerts(t *testing.T) {
 // The bot "partial" never reports its help desk. The help desk of "stopped" accepts a request only before Prometheus has samples.
 func TestReportFromPrometheusLeavesOutBotsThatNeverReportHumanAgents(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
-	var script commandtest.Script
-	script.Add(commandtest.ScriptStart, "stopped", "handover.requested", "handover.accepted", "chat.ended")
+	var script analysistest.Script
+	script.Add(analysistest.ScriptStart, "stopped", "handover.requested", "handover.accepted", "chat.ended")
 	for day := range 5 {
-		noon := commandtest.ScriptStart.AddDate(0, 0, day).Add(12 * time.Hour)
+		noon := analysistest.ScriptStart.AddDate(0, 0, day).Add(12 * time.Hour)
 		script.Add(noon, "full", "handover.requested", "message.operator", "chat.ended")
 		script.Add(noon, "partial", "handover.requested", "chat.ended")
 		script.Add(noon, "stopped", "handover.requested", "chat.ended")
@@ -250,9 +250,9 @@ func TestReportFromPrometheusLeavesOutBotsThatNeverReportHumanAgents(t *testing.
 
 func TestHandoverRateFromPrometheusCoversAllSelectedBots(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
-	var script commandtest.Script
+	var script analysistest.Script
 	for day := range 5 {
-		noon := commandtest.ScriptStart.AddDate(0, 0, day).Add(12 * time.Hour)
+		noon := analysistest.ScriptStart.AddDate(0, 0, day).Add(12 * time.Hour)
 		script.Add(noon, "support", "message.user", "handover.requested", "chat.ended")
 		script.Add(noon, "faq", "message.user", "chat.ended")
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
@@ -35,7 +36,7 @@ func commandsThatWarn(t *testing.T, input string) string {
 // dailyChats returns the events of one chat for each day from 1 to 20 December.
 func dailyChats() (days []string) {
 	for day := 1; day <= 20; day++ {
-		days = append(days, commandtest.TurnLines(december(day, 0, 0), fmt.Sprint("/v1 shop web c", day), "", ""))
+		days = append(days, analysistest.TurnLines(december(day, 0, 0), fmt.Sprint("/v1 shop web c", day), "", ""))
 	}
 	return days
 }
@@ -56,10 +57,10 @@ func TestWarningCountsOnlyTheRejectedEventsThatCanAffectTheResult(t *testing.T) 
 		"late rating":                {december(19, 0, 1), rating, "chats verdict why"},
 	}) {
 		t.Run(name, func(t *testing.T) {
-			commandtest.EnterExampleDir(t)
-			invalid := commandtest.EventLine(c.at, "/v1 shop web x", c.kind, `,"env":7`)
+			analysistest.EnterExampleDir(t)
+			invalid := analysistest.EventLine(c.at, "/v1 shop web x", c.kind, `,"env":7`)
 			events := strings.Join(slices.Insert(dailyChats(), c.at.Day(), invalid), "")
-			require.Equal(t, c.want, commandsThatWarn(t, "--nats.url="+commandtest.ServeEvents(t, events).URL()), "stream")
+			require.Equal(t, c.want, commandsThatWarn(t, "--nats.url="+analysistest.ServeEvents(t, events).URL()), "stream")
 
 			unsorted := invalid + strings.Join(dailyChats(), "")
 			require.NoError(t, os.WriteFile("events.ndjson", []byte(unsorted), 0o600))
@@ -69,9 +70,9 @@ func TestWarningCountsOnlyTheRejectedEventsThatCanAffectTheResult(t *testing.T) 
 }
 
 func TestRejectedEventWithoutATimeCanAffectAnyPeriod(t *testing.T) {
-	commandtest.EnterExampleDir(t)
+	analysistest.EnterExampleDir(t)
 	events := strings.Join(dailyChats(), "")
-	invalidTime := strings.Replace(commandtest.EventLine(december(20, 1, 0), "/v1 shop web x", "message.user", ""), "2025-12-20T", "20.12. ", 1)
+	invalidTime := strings.Replace(analysistest.EventLine(december(20, 1, 0), "/v1 shop web x", "message.user", ""), "2025-12-20T", "20.12. ", 1)
 	for _, invalid := range []string{"not an event\n", "{}\n", invalidTime} {
 		require.NoError(t, os.WriteFile("events.ndjson", []byte(events+invalid), 0o600))
 		require.Equal(t, "chats report verdict why", commandsThatWarn(t, "events.ndjson"), invalid)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/suggest"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
@@ -20,9 +21,9 @@ func serveUntil(t *testing.T, end time.Time) func(command string) string {
 	t.Helper()
 	var events strings.Builder
 	for at := end.Add(-96 * time.Hour); at.Before(end); at = at.Add(3 * time.Minute) {
-		events.WriteString(commandtest.TurnLines(at, fmt.Sprint("/v1 shop web c", at.Unix()), "", ""))
+		events.WriteString(analysistest.TurnLines(at, fmt.Sprint("/v1 shop web c", at.Unix()), "", ""))
 	}
-	url := commandtest.ServeEvents(t, events.String()).URL()
+	url := analysistest.ServeEvents(t, events.String()).URL()
 	return func(command string) string {
 		return commandtest.RunLine(t, commands[strings.Fields(command)[0]], command+" --nats.url="+url)
 	}
@@ -56,12 +57,12 @@ func TestVerdictDoesNotApproveACanaryOfADeadBot(t *testing.T) {
 		var events strings.Builder
 		for at, i := died.Add(-48*time.Hour), 0; at.Before(time.Now()); at, i = at.Add(4*time.Minute), i+1 {
 			if at.Before(died) {
-				events.WriteString(commandtest.TurnLines(at, fmt.Sprintf("/v%d shop web c%d", 1+i%2, i), "", ""))
+				events.WriteString(analysistest.TurnLines(at, fmt.Sprintf("/v%d shop web c%d", 1+i%2, i), "", ""))
 			} else if replaced {
-				events.WriteString(commandtest.TurnLines(at, fmt.Sprint("/v3 shop web c", i), "", ""))
+				events.WriteString(analysistest.TurnLines(at, fmt.Sprint("/v3 shop web c", i), "", ""))
 			}
 		}
-		url := commandtest.ServeEvents(t, events.String()).URL()
+		url := analysistest.ServeEvents(t, events.String()).URL()
 		command := "verdict --old=/v1 --new=/v2 --too-few=pass --nats.url=" + url
 		output := commandtest.RunLine(t, commands["verdict"], command)
 		if replaced {
@@ -76,7 +77,7 @@ func TestVerdictDoesNotApproveACanaryOfADeadBot(t *testing.T) {
 }
 
 func TestWhyRefusesAStartAfterTheEndOfAFile(t *testing.T) {
-	commandtest.EnterExampleDir(t)
+	analysistest.EnterExampleDir(t)
 	output := commandtest.RunLine(t, commands["why"], "why BotTrafficStopped release.ndjson --from=2025-12-04T09:00:00Z")
 	assert.Contains(t, output, "exit code 2: no events in the selected period")
 }

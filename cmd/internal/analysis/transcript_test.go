@@ -19,10 +19,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/reportcmd"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-var december = commandtest.December
+var december = analysistest.December
 
 func TestMain(m *testing.M) {
 	// The variable keeps the chats command from making the garbage collector run more often for all later tests.
@@ -41,7 +42,7 @@ var commands = map[string]commandtest.Register{
 	"verdict": verdict.Command, "why": why.Command,
 }
 
-// checkTranscript runs the lines of a golden file that start with "$", in a directory with the commandtest.ExampleFiles. It replaces the
+// checkTranscript runs the lines of a golden file that start with "$", in a directory with the analysistest.ExampleFiles. It replaces the
 // word SERVER with the given address.
 func checkTranscript(t *testing.T, name, server string) {
 	t.Helper()
@@ -49,7 +50,7 @@ func checkTranscript(t *testing.T, name, server string) {
 	require.NoError(t, err)
 	want, err := os.ReadFile(path)
 	require.NoError(t, err)
-	commandtest.EnterExampleDir(t)
+	analysistest.EnterExampleDir(t)
 	var got strings.Builder
 	for line := range strings.Lines(string(want)) {
 		command, isCommand := strings.CutPrefix(strings.TrimSpace(line), "$ ")
@@ -81,5 +82,5 @@ func TestCommandsOnFiles(t *testing.T) {
 }
 
 func TestCommandsOnAStream(t *testing.T) {
-	checkTranscript(t, "stream.txt", commandtest.ServeEvents(t, commandtest.ReleaseEvents()).URL())
+	checkTranscript(t, "stream.txt", analysistest.ServeEvents(t, analysistest.ReleaseEvents()).URL())
 }

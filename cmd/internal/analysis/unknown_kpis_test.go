@@ -8,17 +8,18 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 )
 
 // helpDesks returns three days of requests. The help desk of "full" accepts all of them, "partial" never reports its help desk, and
 // the help desk of "stopped" accepts only the first. On the third day, "partial" has three times as many requests.
-func helpDesks() *commandtest.Script {
-	var script commandtest.Script
+func helpDesks() *analysistest.Script {
+	var script analysistest.Script
 	missed := []string{"message.user", "message.bot", "handover.requested", "chat.ended"}
 	accepted := []string{"message.user", "message.bot", "handover.requested", "handover.accepted", "chat.ended"}
-	script.Add(commandtest.ScriptStart, "stopped", accepted...)
+	script.Add(analysistest.ScriptStart, "stopped", accepted...)
 	for i := range 300 {
-		at := commandtest.ScriptStart.Add(time.Duration(i) * 24 * time.Hour / 100)
+		at := analysistest.ScriptStart.Add(time.Duration(i) * 24 * time.Hour / 100)
 		script.Add(at, "full", accepted...)
 		script.Add(at, "stopped", missed...)
 		for range 1 + i/200*2 {
@@ -30,7 +31,7 @@ func helpDesks() *commandtest.Script {
 
 func TestWhyLeavesOutABotThatNeverReportsHumanAgents(t *testing.T) {
 	why := func(args ...string) string {
-		return helpDesks().Output(t, commands["why"], append(args, "BotHandoverUnanswered", "--from=2025-12-03")...)
+		return commandtest.ScriptOutput(t, helpDesks(), commands["why"], append(args, "BotHandoverUnanswered", "--from=2025-12-03")...)
 	}
 	assert.Equal(t, "This KPI is unknown, because the input has no replies to handover requests (handover.accepted or "+
 		"message.operator events).\n", why("--bot=partial"))
@@ -40,7 +41,7 @@ func TestWhyLeavesOutABotThatNeverReportsHumanAgents(t *testing.T) {
 
 func TestChatsDoesNotCallAHandoverMissedIfTheBotNeverReportsHumanAgents(t *testing.T) {
 	for bot, want := range map[string]string{"full": "false", "partial": "null", "stopped": "true"} {
-		rows := helpDesks().Output(t, commands["chats"], "--format=json", "--from=2025-12-03T23:40:00Z", "--bot="+bot)
+		rows := commandtest.ScriptOutput(t, helpDesks(), commands["chats"], "--format=json", "--from=2025-12-03T23:40:00Z", "--bot="+bot)
 		assert.Regexp(t, `"handover_unanswered": ?`+want, rows, bot)
 	}
 }
@@ -48,9 +49,9 @@ func TestChatsDoesNotCallAHandoverMissedIfTheBotNeverReportsHumanAgents(t *testi
 func TestVerdictIncludesABotThatNeverHandsOver(t *testing.T) {
 	script := helpDesks()
 	for i := range 288 {
-		script.Add(commandtest.ScriptStart.Add(time.Duration(i)*15*time.Minute), "plain", "message.user", "message.bot", "chat.ended")
+		script.Add(analysistest.ScriptStart.Add(time.Duration(i)*15*time.Minute), "plain", "message.user", "message.bot", "chat.ended")
 	}
-	out, _, _ := script.Run(t, commands["verdict"], "--from=2025-12-03", "--format=json")
+	out, _, _ := commandtest.RunScript(t, script, commands["verdict"], "--from=2025-12-03", "--format=json")
 	type change struct {
 		KPI      string
 		Old, New float64
@@ -63,9 +64,9 @@ func TestVerdictIncludesABotThatNeverHandsOver(t *testing.T) {
 
 // The bot "support" hands over a fifth of its chats until the third day. The bot "faq" has four times as many chats, and never hands over.
 func TestWhyIncludesABotThatNeverHandsOver(t *testing.T) {
-	var script commandtest.Script
+	var script analysistest.Script
 	for i := range 3000 {
-		at := commandtest.ScriptStart.Add(time.Duration(i) * 24 * time.Hour / 1000)
+		at := analysistest.ScriptStart.Add(time.Duration(i) * 24 * time.Hour / 1000)
 		switch {
 		case i%5 != 0:
 			script.Add(at, "faq", "message.user", "message.bot", "chat.ended")
@@ -75,7 +76,7 @@ func TestWhyIncludesABotThatNeverHandsOver(t *testing.T) {
 			script.Add(at, "support", "message.user", "message.bot", "chat.ended")
 		}
 	}
-	why := func(args ...string) string { return script.Output(t, commands["why"], args...) }
+	why := func(args ...string) string { return commandtest.ScriptOutput(t, &script, commands["why"], args...) }
 	assert.Contains(t, why("BotHandoverRateHigh", "--to=2025-12-02"), "Overall, 4% of 2001 chats had a handover request.")
 	fall := why("BotHandoverFell", "--from=2025-12-03")
 	assert.Contains(t, fall, "100% of 1000 chats had no handover request, compared with 96% before.")

@@ -18,6 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
@@ -28,7 +29,7 @@ func TestStoppedHelpDeskIsKnownAfterItsAcceptancesExpire(t *testing.T) {
 	var events strings.Builder
 	chat := func(at time.Time, bot, kinds string) {
 		for kind := range strings.FieldsSeq(kinds) {
-			events.WriteString(commandtest.EventLine(at, fmt.Sprintf("/%s %[1]s web c%d", bot, at.Unix()), kind, ""))
+			events.WriteString(analysistest.EventLine(at, fmt.Sprintf("/%s %[1]s web c%d", bot, at.Unix()), kind, ""))
 		}
 	}
 	chat(start, "stopped", "message.user handover.requested handover.accepted chat.ended")
@@ -40,7 +41,7 @@ func TestStoppedHelpDeskIsKnownAfterItsAcceptancesExpire(t *testing.T) {
 			chat(at, bot, "message.user message.bot handover.requested chat.ended")
 		}
 	}
-	url := commandtest.ServeEvents(t, events.String()).URL()
+	url := analysistest.ServeEvents(t, events.String()).URL()
 	server, storage := "--nats.url="+url, "--storage.path="+t.TempDir()
 	address, stop := parseDaemon(t, server, storage).start(t)
 	_, js := connect(t, url)
@@ -79,13 +80,13 @@ func TestStoppedHelpDeskIsKnownAfterItsAcceptancesExpire(t *testing.T) {
 // The bot's only handover is on a day whose history file is gone, so only the counters know of it.
 func TestReportsAskTheCountersForEarlierHandovers(t *testing.T) {
 	var events strings.Builder
-	events.WriteString(commandtest.EventLine(noonDaysAgo(40), "/a shop web c", "handover.requested", ""))
-	events.WriteString(commandtest.EventLine(noonDaysAgo(40), "/a shop web c", "chat.ended", ""))
+	events.WriteString(analysistest.EventLine(noonDaysAgo(40), "/a shop web c", "handover.requested", ""))
+	events.WriteString(analysistest.EventLine(noonDaysAgo(40), "/a shop web c", "chat.ended", ""))
 	for _, days := range []int{39, 30, 2, 1} {
-		events.WriteString(commandtest.TurnLines(noonDaysAgo(days), "/a shop web c", "", ""))
+		events.WriteString(analysistest.TurnLines(noonDaysAgo(days), "/a shop web c", "", ""))
 	}
 	dir := t.TempDir()
-	flags := "--nats.url=" + commandtest.ServeEvents(t, events.String()).URL() + " --storage.path=" + dir
+	flags := "--nats.url=" + analysistest.ServeEvents(t, events.String()).URL() + " --storage.path=" + dir
 	_, stop := parseDaemon(t, strings.Fields(flags)...).start(t)
 	stop()
 	days, err := filepath.Glob(filepath.Join(cli.CheckpointDir(dir), "history", "*"))

@@ -12,9 +12,9 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/input/count"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
@@ -56,7 +56,7 @@ func (tm *team) publish() {
 
 // publishEvent publishes a message of bot a in the exporter's own format.
 func (tm *team) publishEvent(subject string) {
-	_, err := tm.js.Publish(subject, []byte(commandtest.EventLine(time.Now(), "/"+rand.Text()+" a web 2", "message.user", "")))
+	_, err := tm.js.Publish(subject, []byte(analysistest.EventLine(time.Now(), "/"+rand.Text()+" a web 2", "message.user", "")))
 	require.NoError(tm.t, err)
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 	"github.com/bot-exporter/bot-exporter/exporter/web/reportpage"
@@ -21,15 +21,15 @@ func downloadsOfDays(b *testing.B, days int) chatDownloads {
 	for minute := range days * 1440 {
 		at := today.AddDate(0, 0, -days).Add(time.Duration(minute) * time.Minute)
 		if minute%3 != 0 {
-			events.WriteString(commandtest.TurnLines(at, fmt.Sprint("/b shop web c", minute), "", ""))
+			events.WriteString(analysistest.TurnLines(at, fmt.Sprint("/b shop web c", minute), "", ""))
 			continue
 		}
 		for turn := range 4 {
 			sender := fmt.Sprint("/b shop sms c", minute-turn*900)
-			events.WriteString(commandtest.TurnLines(at.Add(time.Duration(turn)*5*time.Second), sender, "", ""))
+			events.WriteString(analysistest.TurnLines(at.Add(time.Duration(turn)*5*time.Second), sender, "", ""))
 		}
 	}
-	d := parseDaemon(b, "--nats.url="+commandtest.ServeEvents(b, events.String()).URL(), "--storage.path="+b.TempDir())
+	d := parseDaemon(b, "--nats.url="+analysistest.ServeEvents(b, events.String()).URL(), "--storage.path="+b.TempDir())
 	eng, _ := d.newEngine(b)
 	return chatDownloads{streamReader: d.newStreamReader(eng)}
 }

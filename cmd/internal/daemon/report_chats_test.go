@@ -23,8 +23,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding/unicode"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
@@ -44,21 +44,21 @@ func ratedChats(t *testing.T) (server, day string) {
 	chat := func(minute time.Duration, sender, rating, fields string) {
 		at := midnight.Add(minute * time.Minute)
 		sender = "/test " + sender
-		events.WriteString(commandtest.EventLine(at, sender, "message.user", fields))
-		events.WriteString(commandtest.EventLine(at, sender, "feedback.given", `,"message":"m","rating":"`+rating+`"`))
-		events.WriteString(commandtest.EventLine(at.Add(2*time.Minute), sender, "chat.ended", ""))
+		events.WriteString(analysistest.EventLine(at, sender, "message.user", fields))
+		events.WriteString(analysistest.EventLine(at, sender, "feedback.given", `,"message":"m","rating":"`+rating+`"`))
+		events.WriteString(analysistest.EventLine(at.Add(2*time.Minute), sender, "chat.ended", ""))
 	}
 	chat(-600, "shop web earlier", "negative", "")
 	chat(-1, "shop web overnight", "negative", "")
 	chat(60, "shop web =1+1", "negative", "")
 	chat(70, "shop web +4915112345678", "positive", `,"topic":"returns & refunds","segment":"gold plan"`)
-	events.WriteString(commandtest.EventLine(midnight.Add(73*time.Minute), "/test shop web unheard", "message.bot", `,"proactive":true`))
-	events.WriteString(commandtest.EventLine(midnight.Add(74*time.Minute), "/test shop web silent", "chat.started", ""))
+	events.WriteString(analysistest.EventLine(midnight.Add(73*time.Minute), "/test shop web unheard", "message.bot", `,"proactive":true`))
+	events.WriteString(analysistest.EventLine(midnight.Add(74*time.Minute), "/test shop web silent", "chat.started", ""))
 	chat(80, "shop sms by-sms", "negative", "")
 	chat(90, "bank web of-bank", "negative", "")
 	chat(24*60-2, "shop web ends-at-midnight", "negative", "")
 	chat(25*60, "shop web later", "negative", "")
-	return commandtest.ServeEvents(t, events.String()).URL(), midnight.Format(time.DateOnly)
+	return analysistest.ServeEvents(t, events.String()).URL(), midnight.Format(time.DateOnly)
 }
 
 var (
@@ -142,9 +142,9 @@ func TestDownloadHasALateRatingUnlessTheStreamIsTooLarge(t *testing.T) {
 		{2, "old", "csat.submitted", `,"score":2`},
 		{1, "recent", "csat.submitted", `,"score":2`},
 	} {
-		events.WriteString(commandtest.EventLine(today.AddDate(0, 0, -e.daysAgo), "/test shop web "+e.chat, e.kind, e.fields))
+		events.WriteString(analysistest.EventLine(today.AddDate(0, 0, -e.daysAgo), "/test shop web "+e.chat, e.kind, e.fields))
 	}
-	d := parseDaemon(t, "--nats.url="+commandtest.ServeEvents(t, events.String()).URL(), "--storage.path="+t.TempDir())
+	d := parseDaemon(t, "--nats.url="+analysistest.ServeEvents(t, events.String()).URL(), "--storage.path="+t.TempDir())
 	eng, _ := d.newEngine(t)
 	downloads := chatDownloads{streamReader: d.newStreamReader(eng)}
 	ratingOf := func(daysAgo int) string {

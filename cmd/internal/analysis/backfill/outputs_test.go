@@ -12,10 +12,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 )
 
 func TestRemoteWriteSendsWhatItsDryRunCountsAndResumes(t *testing.T) {
-	commandtest.EnterExampleDir(t)
+	analysistest.EnterExampleDir(t)
 	var received dryRunOutput
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Authorization") != "Bearer token" {
@@ -42,7 +43,7 @@ func TestRemoteWriteSendsWhatItsDryRunCountsAndResumes(t *testing.T) {
 }
 
 func TestBackfillPredictsTheSizeOfItsOutput(t *testing.T) {
-	commandtest.EnterExampleDir(t)
+	analysistest.EnterExampleDir(t)
 	const command = "backfill three.ndjson --step=1m "
 	log := commandtest.RunLine(t, Command, command+"--output=samples")
 	text, err := os.ReadFile("samples")
@@ -69,7 +70,7 @@ func TestBackfillPredictsTheSizeOfItsOutput(t *testing.T) {
 }
 
 func TestDryRunLeavesNoBlocks(t *testing.T) {
-	commandtest.EnterExampleDir(t)
+	analysistest.EnterExampleDir(t)
 	require.NoError(t, os.Mkdir("data", 0o700))
 	t.Setenv("TMPDIR", "data")
 	const command = "backfill three.ndjson --step=20m --dry-run --output=data --format=blocks"

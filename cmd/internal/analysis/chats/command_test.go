@@ -9,24 +9,25 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 )
 
 func TestChatsSelectsWholeChatsByTheirFirstSegment(t *testing.T) {
 	t.Setenv("GOGC", "100") // Otherwise, the command changes the garbage collector for all later tests.
-	var s commandtest.Script
+	var s analysistest.Script
 	long := strings.Repeat("é", 70)
-	s.Event(commandtest.ScriptStart, "a", "ada", "message.user", "")
-	s.Event(commandtest.ScriptStart.Add(time.Second), "a", "ada", "tool.called", `,"tool":"crm","segment":"0042"`)
-	s.Event(commandtest.ScriptStart.Add(2*time.Second), "a", "ada", "message.bot", `,"segment":"other"`)
-	s.Event(commandtest.ScriptStart.Add(2*time.Hour), "b", "ada", "message.user", `,"segment":"`+long+`"`)
-	s.Event(commandtest.ScriptStart.Add(3*time.Hour), "c", "bob", "message.user", "")
+	s.Event(analysistest.ScriptStart, "a", "ada", "message.user", "")
+	s.Event(analysistest.ScriptStart.Add(time.Second), "a", "ada", "tool.called", `,"tool":"crm","segment":"0042"`)
+	s.Event(analysistest.ScriptStart.Add(2*time.Second), "a", "ada", "message.bot", `,"segment":"other"`)
+	s.Event(analysistest.ScriptStart.Add(2*time.Hour), "b", "ada", "message.user", `,"segment":"`+long+`"`)
+	s.Event(analysistest.ScriptStart.Add(3*time.Hour), "c", "bob", "message.user", "")
 	type row struct {
 		Chat, Segment string
 		CameBack      int `json:"came_back"`
 		UserMessages  int `json:"user_messages"`
 	}
 	rows := func(args ...string) (list []row) {
-		out, _, err := s.Run(t, Command, append(args, "--format=json")...)
+		out, _, err := commandtest.RunScript(t, &s, Command, append(args, "--format=json")...)
 		require.NoError(t, err)
 		require.NoError(t, json.Unmarshal([]byte(out), &list))
 		return list
@@ -36,12 +37,12 @@ func TestChatsSelectsWholeChatsByTheirFirstSegment(t *testing.T) {
 	require.Equal(t, all[:1], rows("--segment=0042"))
 	require.Equal(t, all[1:2], rows("--segment="+long))
 
-	out, _, err := s.Run(t, Command, "--format=excel")
+	out, _, err := commandtest.RunScript(t, &s, Command, "--format=excel")
 	require.NoError(t, err)
 	require.Regexp(t, `(?s)\tcost_usd\tsegment\r\n.*\t"=""0042"""\r\n`, strings.ReplaceAll(strings.ToValidUTF8(out, ""), "\x00", ""))
 
-	_, _, err = s.Run(t, Command, "--segment=other")
+	_, _, err = commandtest.RunScript(t, &s, Command, "--segment=other")
 	require.ErrorIs(t, err, ErrNoSegmentMatch)
-	_, _, err = s.Run(t, Command, "--segment= ")
+	_, _, err = commandtest.RunScript(t, &s, Command, "--segment= ")
 	require.ErrorContains(t, err, "to include all chats, omit the flag")
 }

@@ -1,4 +1,4 @@
-// Package commandtest provides example events for the tests of the analysis commands, and runs the commands on them.
+// Package commandtest runs the analysis commands in tests. Package analysistest has example events for them.
 package commandtest
 
 import (
@@ -16,8 +16,10 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 )
 
 // Register adds a command to an application, and returns the name of the command and the function that runs it.
@@ -83,10 +85,29 @@ func NewInput(t *testing.T, args ...string) *input.Events {
 	return in
 }
 
-// InputWithBudget is like NewInput, but a stream is large above the given size.
-func InputWithBudget(t *testing.T, budget uint64, args ...string) *input.Events {
+// RunScript runs a command on the events of a script, and returns its standard output and its exit code.
+func RunScript(t *testing.T, s *analysistest.Script, register Register, args ...string) (string, int, error) {
 	t.Helper()
-	in := NewInput(t, args...)
-	in.Budget = budget
-	return in
+	app := kingpin.New("", "")
+	name, command := register(app)
+	if _, err := app.Parse(append([]string{name, "--events=-"}, args...)); err != nil {
+		return "", 2, err
+	}
+	var out bytes.Buffer
+	code, err := command(t.Context(), console.Stdio{In: strings.NewReader(s.String()), Out: &out, Err: io.Discard})
+	return out.String(), code, err
+}
+
+// ScriptOutput is like RunScript for a command that must succeed.
+func ScriptOutput(t *testing.T, s *analysistest.Script, register Register, args ...string) string {
+	t.Helper()
+	out, code, err := RunScript(t, s, register, args...)
+	require.NoError(t, err)
+	require.Zero(t, code)
+	return out
+}
+
+// NATSFlags returns the flags that select the default stream on a connection.
+func NATSFlags(conn jetstream.Config) []string {
+	return cli.ConnectionFlags(conn, analysistest.StreamInput(conn, 0).Stream)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
 	"github.com/bot-exporter/bot-exporter/exporter/input/count"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
@@ -27,7 +28,7 @@ import (
 )
 
 func TestReportSourceDescribesTheFile(t *testing.T) {
-	commandtest.EnterExampleDir(t)
+	analysistest.EnterExampleDir(t)
 	read := func(name string) (*input.Events, *report.Events) {
 		in := commandtest.NewInput(t, name)
 		t.Cleanup(in.Close)
@@ -53,7 +54,7 @@ func TestReportSourceDescribesTheFile(t *testing.T) {
 }
 
 func TestHTMLReportSuggestsWhyUnlessItReadsAPipe(t *testing.T) {
-	commandtest.EnterExampleDir(t)
+	analysistest.EnterExampleDir(t)
 	const command = "report --format=html --from=2025-12-03 --to=2025-12-03 --channel=web "
 	suggestion := regexp.MustCompile(`bot-exporter why [^<"]*`)
 	page := commandtest.RunLine(t, Command, command+"release.ndjson")
@@ -69,7 +70,7 @@ func TestReportOfANewInstallationCoversItsFirstDays(t *testing.T) {
 	require.NoError(t, err)
 	now := time.Now().In(zone)
 	settings := testutil.TempFile(t, "config.yml", "time: {zone: "+zone.String()+"}")
-	server := commandtest.ServeEvents(t, commandtest.TurnLines(now, "/v1 shop web a", "", ""))
+	server := analysistest.ServeEvents(t, analysistest.TurnLines(now, "/v1 shop web a", "", ""))
 	command := "report --config.file=" + settings + " --nats.url=" + server.URL()
 	require.Equal(t, "! bot-exporter: last week has no data, so the report covers the days since "+now.Format(time.DateOnly)+"\n",
 		commandtest.RunLine(t, Command, command+" | grep ^$"))
@@ -77,14 +78,14 @@ func TestReportOfANewInstallationCoversItsFirstDays(t *testing.T) {
 }
 
 func TestReportQueriesPrometheusWithTheSelector(t *testing.T) {
-	commandtest.EnterExampleDir(t)
+	analysistest.EnterExampleDir(t)
 	var query atomic.Value
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		query.Store(r.FormValue("query"))
 		w.WriteHeader(http.StatusForbidden)
 	}))
 	defer server.Close()
-	command := "report --prometheus.url=" + server.URL + " --nats.url=" + commandtest.ServeEvents(t, "").URL()
+	command := "report --prometheus.url=" + server.URL + " --nats.url=" + analysistest.ServeEvents(t, "").URL()
 	require.NotContains(t, commandtest.RunLine(t, Command, command+` --prometheus.selector=job="a"`), "NATS")
 	require.Contains(t, query.Load(), `job="a"`)
 	require.Equal(t, "exit code 2: cannot use both a file and --prometheus.url; choose one data source\n", commandtest.RunLine(t, Command, command+" three.ndjson"))
@@ -103,7 +104,7 @@ func TestReportQueriesPrometheusWithTheSelector(t *testing.T) {
 }
 
 func TestStreamSourceDescribesItsLastRead(t *testing.T) {
-	in := commandtest.NewInput(t, "--nats.url="+commandtest.ServeEvents(t, commandtest.ReleaseEvents()).URL())
+	in := commandtest.NewInput(t, "--nats.url="+analysistest.ServeEvents(t, analysistest.ReleaseEvents()).URL())
 	var total uint64
 	options := count.StreamOptions{Progress: func(_, all uint64) { total = all }}
 	in.CheckCommand = "" // as in the exporter

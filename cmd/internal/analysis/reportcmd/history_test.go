@@ -12,6 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
@@ -49,7 +50,7 @@ func storageAfterUpgrade(t *testing.T, cfg config.Config, position stream.Positi
 
 func TestHistoryIsReadIfTheStreamIsUnavailable(t *testing.T) {
 	// The server lacks this stream, so the stream is as unavailable as if the exporter's embedded server had stopped.
-	flags := []string{"--nats.url=" + commandtest.ServeEvents(t, "").URL(), "--nats.stream=GONE"}
+	flags := []string{"--nats.url=" + analysistest.ServeEvents(t, "").URL(), "--nats.stream=GONE"}
 	in := commandtest.NewInput(t, flags...)
 	in.Config.Partition = partition.Partition{Index: 1, Count: 2}
 	dir := storageAfterUpgrade(t, in.Config, stream.Position{Stream: "GONE", Subjects: in.Stream.Subjects})
@@ -63,7 +64,7 @@ func TestHistoryIsReadIfTheStreamIsUnavailable(t *testing.T) {
 }
 
 func TestHistoryOfAQuietStreamReachesUpToNow(t *testing.T) {
-	url := "--nats.url=" + commandtest.ServeEvents(t, commandtest.TurnLines(time.Date(2026, 6, 30, 0, 0, 0, 0, time.UTC), "/v1 shop web a", "", "")).URL()
+	url := "--nats.url=" + analysistest.ServeEvents(t, analysistest.TurnLines(time.Date(2026, 6, 30, 0, 0, 0, 0, time.UTC), "/v1 shop web a", "", "")).URL()
 	in := commandtest.NewInput(t, url)
 	extent, err := in.Extent(t.Context())
 	require.NoError(t, err)
@@ -84,13 +85,13 @@ func TestDataDirectoryIsEnoughForAnyStream(t *testing.T) {
 }
 
 func TestHistoryIsReadOnlyIfItMatchesTheStreamAndTheSettings(t *testing.T) {
-	url := "--nats.url=" + commandtest.ServeEvents(t, commandtest.TurnLines(time.Date(2026, 6, 22, 0, 0, 0, 0, time.UTC), "/v1 shop web a", "", "")).URL()
+	url := "--nats.url=" + analysistest.ServeEvents(t, analysistest.TurnLines(time.Date(2026, 6, 22, 0, 0, 0, 0, time.UTC), "/v1 shop web a", "", "")).URL()
 	in := commandtest.NewInput(t, url)
 	extent, err := in.Extent(t.Context())
 	require.NoError(t, err)
 	position := stream.Position{Stream: in.Stream.Stream, Subjects: in.Stream.Subjects, Created: extent.Created}
 	dir := storageAfterUpgrade(t, in.Config, position)
-	position.Created = commandtest.ScriptStart
+	position.Created = analysistest.ScriptStart
 	ofEarlierStream := storageAfterUpgrade(t, in.Config, position)
 	position.Time = extent.Created.UnixNano() + 1
 	ofOtherServer := storageAfterUpgrade(t, in.Config, position)
@@ -131,7 +132,7 @@ func TestHistoryIsReadOnlyIfItMatchesTheStreamAndTheSettings(t *testing.T) {
 
 func TestPauseBeforeTheUnreadMessagesIsNotMissingData(t *testing.T) {
 	resumed := time.Date(2026, 7, 3, 9, 0, 0, 0, time.UTC)
-	url := "--nats.url=" + commandtest.ServeEvents(t, commandtest.TurnLines(resumed, "/v1 shop web a", "", "")).URL()
+	url := "--nats.url=" + analysistest.ServeEvents(t, analysistest.TurnLines(resumed, "/v1 shop web a", "", "")).URL()
 	in := commandtest.NewInput(t, url)
 	extent, err := in.Extent(t.Context())
 	require.NoError(t, err)

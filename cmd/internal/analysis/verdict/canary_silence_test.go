@@ -6,12 +6,12 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 )
 
 func TestClosedHoursAreNoMissedChats(t *testing.T) {
 	const thursday, friday, monday = 11, 12, 15
-	december := commandtest.December
+	december := analysistest.December
 	for name, c := range map[string]struct {
 		last, end time.Time
 		want      float64
@@ -36,7 +36,7 @@ func TestClosedHoursAreNoMissedChats(t *testing.T) {
 
 func TestWeekendIsMissedOnlyIfTheLastWeekendHadChats(t *testing.T) {
 	const sunday, monday, friday = 7, 8, 12
-	december := commandtest.December
+	december := analysistest.December
 	for firstDay, want := range map[int]float64{sunday: 24, monday: 0} {
 		var starts []time.Time
 		for at := december(firstDay, 0, 0); at.Day() < friday; at = at.Add(time.Hour) {

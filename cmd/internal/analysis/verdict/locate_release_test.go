@@ -7,13 +7,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 )
 
 func TestVerdictReadsOnlyTheReleaseAndItsBaseline(t *testing.T) {
-	url := "--nats.url=" + commandtest.ServeEvents(t, commandtest.ReleaseEvents()).URL()
+	nats := analysistest.Serve(t, analysistest.ReleaseEvents())
 	for name, c := range map[string]struct {
 		options options
 		found   bool
@@ -29,7 +29,7 @@ func TestVerdictReadsOnlyTheReleaseAndItsBaseline(t *testing.T) {
 		"canary elsewhere":      {options{old: "/v1", new: "/v2", channel: "sms"}, false, "02 10:48-end"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			part, found, err := locateRelease(t.Context(), commandtest.InputWithBudget(t, 723, url), c.options)
+			part, found, err := locateRelease(t.Context(), analysistest.StreamInput(nats, 723), c.options)
 			require.NoError(t, err)
 			require.Equal(t, c.found, found)
 			require.EqualValues(t, 724, part.Extent.Messages)
@@ -44,11 +44,11 @@ func TestVerdictReadsOnlyTheReleaseAndItsBaseline(t *testing.T) {
 			require.Equal(t, c.want, strings.Join(got, " "))
 		})
 	}
-	part, _, err := locateRelease(t.Context(), commandtest.InputWithBudget(t, 724, url), options{})
+	part, _, err := locateRelease(t.Context(), analysistest.StreamInput(nats, 724), options{})
 	require.NoError(t, err)
 	require.Empty(t, part.Ranges, "a stream that fits the budget is read whole")
 
-	_, read, err := judgeRelease(t.Context(), commandtest.InputWithBudget(t, 100, url), options{from: december(3, 11, 0)})
+	_, read, err := judgeRelease(t.Context(), analysistest.StreamInput(nats, 100), options{from: december(3, 11, 0)})
 	require.NoError(t, err)
 	require.Empty(t, read.Warnings, "the invalid event is outside the compared hours")
 	require.EqualValues(t, 724, read.StreamSize)
@@ -61,8 +61,8 @@ func TestNewReleaseIsRecognizedByItsVersion(t *testing.T) {
 }
 
 func TestSampleIsExtendedForARareBot(t *testing.T) {
-	events := commandtest.TurnLines(december(1, 3, 0), "/v1 rare app a", `,"segment":"acme"`, "") + commandtest.ReleaseEvents()
-	in := commandtest.InputWithBudget(t, 300, "--nats.url="+commandtest.ServeEvents(t, events).URL())
+	events := analysistest.TurnLines(december(1, 3, 0), "/v1 rare app a", `,"segment":"acme"`, "") + analysistest.ReleaseEvents()
+	in := analysistest.StreamInput(analysistest.Serve(t, events), 300)
 	_, _, err := judgeRelease(t.Context(), in, options{bot: "rare", from: december(3, 10, 0)})
 	require.NotErrorIs(t, err, chats.ErrNoMatch, "verdict must find the bot outside the compared hours")
 }

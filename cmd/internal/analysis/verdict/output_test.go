@@ -17,10 +17,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/suggest"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
-var december = commandtest.December
+var december = analysistest.December
 
 func TestVerdictPrintsEveryPartOfAResult(t *testing.T) {
 	steady := []Change{{KPI: collectors.Containment, Old: 0.8, New: 0.7999, Difference: -0.0001, Margin: 0.03, Tolerance: 0.02, Assessment: NotSignificant}}
@@ -60,10 +61,8 @@ func TestVerdictPrintsEveryPartOfAResult(t *testing.T) {
 }
 
 func TestDictatedKPIIsHiddenUnlessItIsWorse(t *testing.T) {
-	commandtest.EnterExampleDir(t)
-	in := commandtest.NewInput(t, "pairs.csv")
-	defer in.Close()
-	require.NoError(t, in.File.Open(t.Context()))
+	analysistest.EnterExampleDir(t)
+	in := analysistest.OpenFile(t, "pairs.csv")
 	worse := Change{KPI: collectors.KPI{Name: chats.SingleMessageRate.Name}, Assessment: Worse}
 	shared := Comparison{KPIs: []Change{{KPI: collectors.KPI{Name: "Containment rate"}}, worse}}
 	r := Result{Comparison: shared, Bots: []BotResult{{Comparison: shared}}}
@@ -76,9 +75,7 @@ func TestDictatedKPIIsHiddenUnlessItIsWorse(t *testing.T) {
 func TestContainmentWithoutHandoversOrFallbacksIsComparedOnlyIfItChanged(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("log.csv", []byte("chat,role,time\nc,user,1740823200\nc,bot,1740823201\n"), 0o600))
-	in := commandtest.NewInput(t, "log.csv")
-	defer in.Close()
-	require.NoError(t, in.File.Open(t.Context()))
+	in := analysistest.OpenFile(t, "log.csv")
 	for assessment, want := range map[string][]string{Worse: nil, Better: nil, NotSignificant: {"Containment rate"}} {
 		var r Result
 		r.KPIs = []Change{{KPI: collectors.Containment, Assessment: assessment}}
@@ -109,7 +106,7 @@ There is nothing to compare yet (no chats match --segment). Checking again in 1m
 }
 
 func TestGateWaitsOnlyUntilTheChatsOfThePeriodHaveFinished(t *testing.T) {
-	in := commandtest.NewInput(t, "--nats.url="+commandtest.ServeEvents(t, commandtest.ExampleFiles()["short.ndjson"]).URL())
+	in := commandtest.NewInput(t, "--nats.url="+analysistest.ServeEvents(t, analysistest.ExampleFiles()["short.ndjson"]).URL())
 	for to, deadline := range map[time.Time]time.Time{{}: december(3, 9, 2), december(3, 8, 50): december(3, 9, 1), december(4, 0, 0): december(3, 9, 2)} {
 		now := december(3, 9, 0)
 		g := gate{tooFew: tooFewWait, timeout: 2 * time.Minute, progress: io.Discard, now: func() time.Time { return now }}

@@ -1,22 +1,23 @@
 package verdict
 
 import (
+	"math"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
 func TestVerdictIsTheSameFromPartsOfALargeStream(t *testing.T) {
-	ago := func(hours int) time.Time { return commandtest.SimulatedEnd.Add(-time.Duration(hours) * time.Hour) }
+	ago := func(hours int) time.Time { return analysistest.SimulatedEnd.Add(-time.Duration(hours) * time.Hour) }
 	releases := []simulate.BadRelease{
 		{Bot: "bank", Tool: "cards", At: ago(32), Rollback: ago(20)}, {Bot: "shop", Tool: "orders", At: ago(6), Rollback: ago(-1)},
 	}
-	nats := commandtest.StoreSimulated(t, simulate.Config{BadReleases: releases}, func(at time.Time, e *event.Event) {
+	nats := analysistest.StoreSimulated(t, simulate.Config{BadReleases: releases}, func(at time.Time, e *event.Event) {
 		if e.Source = "/old"; at.After(ago(9)) && e.Chat != "" && e.Chat[len(e.Chat)-1]%2 == 0 {
 			e.Source = "/new"
 		}
@@ -31,7 +32,7 @@ func TestVerdictIsTheSameFromPartsOfALargeStream(t *testing.T) {
 		"canary":             {options{old: "/old", new: "/new"}, ago(9)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			in := commandtest.InputWithBudget(t, 1000, nats...)
+			in := analysistest.StreamInput(nats, 1000)
 			got, _, err := judgeRelease(t.Context(), in, c.options)
 			require.NoError(t, err)
 			require.WithinDuration(t, c.since, got.Since, 30*time.Minute)
@@ -43,7 +44,7 @@ func TestVerdictIsTheSameFromPartsOfALargeStream(t *testing.T) {
 			}
 			require.Equal(t, c.to.IsZero(), part.Ranges[len(part.Ranges)-1].To.IsZero(), "reading must stop after --to")
 
-			want, _, err := judgeRelease(t.Context(), commandtest.NewInput(t, nats...), c.options)
+			want, _, err := judgeRelease(t.Context(), analysistest.StreamInput(nats, math.MaxUint64), c.options)
 			require.NoError(t, err)
 			require.Positive(t, want.Old)
 			require.Equal(t, []any{want.Since, want.Verdict, want.Old, want.New, want.BaselineDays},
@@ -51,7 +52,7 @@ func TestVerdictIsTheSameFromPartsOfALargeStream(t *testing.T) {
 		})
 	}
 
-	in := commandtest.InputWithBudget(t, 1000, nats...)
+	in := analysistest.StreamInput(nats, 1000)
 	_, _, err := judgeRelease(t.Context(), in, options{old: "/old", new: "/missing"})
 	require.ErrorIs(t, err, ErrNoChats)
 	_, _, err = judgeRelease(t.Context(), in, options{to: ago(40)})
@@ -59,12 +60,12 @@ func TestVerdictIsTheSameFromPartsOfALargeStream(t *testing.T) {
 }
 
 func TestVerdictFindsTheHistoryOfABotThatWasQuietInTheComparedHours(t *testing.T) {
-	nats := commandtest.StoreSimulated(t, simulate.Config{NoAI: true}, func(at time.Time, e *event.Event) {
-		if at.Hour() == 3 || commandtest.SimulatedEnd.Sub(at) < time.Hour {
+	nats := analysistest.StoreSimulated(t, simulate.Config{NoAI: true}, func(at time.Time, e *event.Event) {
+		if at.Hour() == 3 || analysistest.SimulatedEnd.Sub(at) < time.Hour {
 			e.Bot = "rare"
 		}
 	})
-	r, _, err := judgeRelease(t.Context(), commandtest.InputWithBudget(t, 1000, nats...), options{bot: "rare", from: commandtest.SimulatedEnd.Add(-time.Hour)})
+	r, _, err := judgeRelease(t.Context(), analysistest.StreamInput(nats, 1000), options{bot: "rare", from: analysistest.SimulatedEnd.Add(-time.Hour)})
 	require.NoError(t, err)
 	require.Equal(t, TooFewChats, r.Verdict)
 }

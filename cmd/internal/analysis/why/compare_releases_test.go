@@ -7,12 +7,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 )
 
 func TestWhyDoesNotBlameAVersionForTheHoursInWhichItRan(t *testing.T) {
 	for name, isCanary := range map[string]bool{"full rollout": false, "canary": true} {
 		t.Run(name, func(t *testing.T) {
-			script := commandtest.ReleaseScript(func(c *commandtest.ScriptedChat) {
+			script := analysistest.ReleaseScript(func(c *analysistest.ScriptedChat) {
 				isAfternoon := c.Number%600 >= 400
 				isRouted := !isCanary || c.Number%2 == 0
 				c.Attributes = `"botversion":"1",`
@@ -23,7 +24,7 @@ func TestWhyDoesNotBlameAVersionForTheHoursInWhichItRan(t *testing.T) {
 					c.Reply = `,"fallback":true`
 				}
 			})
-			require.Contains(t, script.Output(t, Command, "Fallback rate", commandtest.ScriptedRelease), "No likely cause was found.")
+			require.Contains(t, commandtest.ScriptOutput(t, script, Command, "Fallback rate", analysistest.ScriptedRelease), "No likely cause was found.")
 		})
 	}
 }
@@ -31,15 +32,15 @@ func TestWhyDoesNotBlameAVersionForTheHoursInWhichItRan(t *testing.T) {
 func TestWhyExaminesACanaryThatHasNoPast(t *testing.T) {
 	const start = "--from=2025-12-01T08:00:00Z"
 	for name, c := range map[string]struct {
-		fails func(c *commandtest.ScriptedChat, topic string) bool // in version 2
+		fails func(c *analysistest.ScriptedChat, topic string) bool // in version 2
 		cause string
 	}{
-		"one topic":  {func(_ *commandtest.ScriptedChat, topic string) bool { return topic == "billing" }, `Likely cause: topic "billing", version "2"`},
-		"all topics": {func(c *commandtest.ScriptedChat, _ string) bool { return c.Chance(0.3) }, `Likely cause: version "2"`},
-		"no fault":   {func(*commandtest.ScriptedChat, string) bool { return false }, "No likely cause was found."},
+		"one topic":  {func(_ *analysistest.ScriptedChat, topic string) bool { return topic == "billing" }, `Likely cause: topic "billing", version "2"`},
+		"all topics": {func(c *analysistest.ScriptedChat, _ string) bool { return c.Chance(0.3) }, `Likely cause: version "2"`},
+		"no fault":   {func(*analysistest.ScriptedChat, string) bool { return false }, "No likely cause was found."},
 	} {
 		t.Run(name, func(t *testing.T) {
-			script := commandtest.ReleaseScript(func(chat *commandtest.ScriptedChat) {
+			script := analysistest.ReleaseScript(func(chat *analysistest.ScriptedChat) {
 				version := 1 + chat.Number%2
 				topic := []string{"orders", "billing", "always hard"}[chat.Rand.IntN(3)]
 				chat.Attributes = fmt.Sprintf(`"botversion":"%d",`, version)
@@ -48,7 +49,7 @@ func TestWhyExaminesACanaryThatHasNoPast(t *testing.T) {
 					chat.Reply = `,"fallback":true`
 				}
 			})
-			require.Contains(t, script.Output(t, Command, "Containment rate", start), c.cause+"\n")
+			require.Contains(t, commandtest.ScriptOutput(t, script, Command, "Containment rate", start), c.cause+"\n")
 		})
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
@@ -22,22 +23,25 @@ import (
 
 // Chats at the edges of the periods must be judged as if the whole stream had been read.
 func TestPartialReadFindsTheSameCasesInItsPeriods(t *testing.T) {
-	nats := commandtest.StoreSimulated(t, simulate.Config{NoAI: true})
+	nats := analysistest.StoreSimulated(t, simulate.Config{NoAI: true})
 	const budget = 8000
 	for name, c := range map[string]struct {
 		question string
 		span     timetext.TimeRange
-		flags    []string
+		subjects []string
 	}{
 		"chats":          {question: "BotChatsAbandoned"},
-		"replies":        {question: "Fallback rate", span: timetext.TimeRange{From: commandtest.SimulatedEnd.Add(-30 * time.Hour)}},
-		"earlier end":    {question: "Containment rate", span: timetext.TimeRange{To: commandtest.SimulatedEnd.Add(-20 * time.Hour)}},
-		"subject filter": {question: "BotChatsAbandoned", flags: []string{"--nats.subjects=bot.events.shop.>"}},
+		"replies":        {question: "Fallback rate", span: timetext.TimeRange{From: analysistest.SimulatedEnd.Add(-30 * time.Hour)}},
+		"earlier end":    {question: "Containment rate", span: timetext.TimeRange{To: analysistest.SimulatedEnd.Add(-20 * time.Hour)}},
+		"subject filter": {question: "BotChatsAbandoned", subjects: []string{"bot.events.shop.>"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			q, err := Lookup(c.question)
 			require.NoError(t, err)
-			in := commandtest.InputWithBudget(t, budget, append(c.flags, nats...)...)
+			in := analysistest.StreamInput(nats, budget)
+			if c.subjects != nil {
+				in.Stream.Subjects = c.subjects
+			}
 			read, err := readCases(t.Context(), in, q, readScope{span: c.span})
 			require.NoError(t, err)
 			require.GreaterOrEqual(t, len(read.coverage.Periods), 4)
@@ -51,7 +55,7 @@ func TestPartialReadFindsTheSameCasesInItsPeriods(t *testing.T) {
 			_, err = in.Read(t.Context(), wholeSet, input.ReadOptions{})
 			require.NoError(t, err)
 			from := read.coverage.Periods[len(read.coverage.Periods)-1].From
-			got, want := read.cases.Explain(from, commandtest.SimulatedEnd), whole.Explain(from, commandtest.SimulatedEnd)
+			got, want := read.cases.Explain(from, analysistest.SimulatedEnd), whole.Explain(from, analysistest.SimulatedEnd)
 			require.Positive(t, want.Before.Bad)
 			require.Equal(t, want.Now, got.Now)
 			require.Equal(t, want.Before, got.Before)
@@ -60,14 +64,14 @@ func TestPartialReadFindsTheSameCasesInItsPeriods(t *testing.T) {
 }
 
 func TestWhySaysWhichPartsOfALargeStreamItRead(t *testing.T) {
-	began := commandtest.SimulatedEnd.Add(-14 * time.Hour)
-	nats := commandtest.StoreSimulated(t, simulate.Config{NoAI: true, Adjust: func(at time.Time, bot, _ string, b *simulate.Behavior) {
+	began := analysistest.SimulatedEnd.Add(-14 * time.Hour)
+	nats := analysistest.StoreSimulated(t, simulate.Config{NoAI: true, Adjust: func(at time.Time, bot, _ string, b *simulate.Behavior) {
 		if bot == "shop" && at.After(began) {
 			b.FallbackShare = 0.6
 		}
 	}})
 	answer := func(args ...string) string {
-		out, err := runWhy(t, append(append(args, "Fallback rate"), nats...)...)
+		out, err := runWhy(t, append(append(args, "Fallback rate"), commandtest.NATSFlags(nats)...)...)
 		require.NoError(t, err)
 		return out
 	}
@@ -89,19 +93,19 @@ func TestWhySaysWhichPartsOfALargeStreamItRead(t *testing.T) {
 	require.Nil(t, doc.Periods[3].To)
 
 	for _, outside := range []string{"--to=2026-03-01", "--from=2026-03-20"} {
-		_, err := runWhy(t, append([]string{"Fallback rate", "--max-events=10000", outside}, nats...)...)
+		_, err := runWhy(t, append([]string{"Fallback rate", "--max-events=10000", outside}, commandtest.NATSFlags(nats)...)...)
 		require.ErrorContains(t, err, "the available events are from 2026-03-08 15:0", outside)
 		require.ErrorContains(t, err, " to 2026-03-13 14:5", outside)
 	}
 }
 
 func TestWhyReadsMoreForABotWithLittleTraffic(t *testing.T) {
-	nats := commandtest.StoreSimulated(t, simulate.Config{NoAI: true, Bots: []simulate.Bot{{Name: "large", Share: 500}, {Name: "tiny", Share: 1}}})
+	nats := analysistest.StoreSimulated(t, simulate.Config{NoAI: true, Bots: []simulate.Bot{{Name: "large", Share: 500}, {Name: "tiny", Share: 1}}})
 	q, err := Lookup("Fallback rate")
 	require.NoError(t, err)
 	const budget = 8000
 	eventsRead := func(scope readScope) float64 {
-		read, err := readCases(t.Context(), commandtest.InputWithBudget(t, budget, nats...), q, scope)
+		read, err := readCases(t.Context(), analysistest.StreamInput(nats, budget), q, scope)
 		require.NoError(t, err)
 		return sumCounter(read.set, collectors.Events)
 	}
@@ -111,26 +115,26 @@ func TestWhyReadsMoreForABotWithLittleTraffic(t *testing.T) {
 }
 
 func TestWhyFindsAProblemThatHasLastedForDaysInALargeStream(t *testing.T) {
-	nats := commandtest.StoreSimulated(t, simulate.Config{NoAI: true, Adjust: func(at time.Time, bot, _ string, b *simulate.Behavior) {
-		if bot == "shop" && commandtest.SimulatedEnd.Sub(at) < 60*time.Hour {
+	nats := analysistest.StoreSimulated(t, simulate.Config{NoAI: true, Adjust: func(at time.Time, bot, _ string, b *simulate.Behavior) {
+		if bot == "shop" && analysistest.SimulatedEnd.Sub(at) < 60*time.Hour {
 			b.FallbackShare = 0.35
 		}
 	}})
-	out, err := runWhy(t, append([]string{"Fallback rate", "--max-events=15000"}, nats...)...)
+	out, err := runWhy(t, append([]string{"Fallback rate", "--max-events=15000"}, commandtest.NATSFlags(nats)...)...)
 	require.NoError(t, err)
 	require.Contains(t, out, `Likely cause: bot "shop"`)
 	require.Regexp(t, `may have begun at any time from 2026-03-09 \S+ to 2026-03-11 `, out)
 }
 
 func TestWhyFindsMissingChatsInALargeStream(t *testing.T) {
-	began := commandtest.SimulatedEnd.Add(-20 * time.Hour)
-	nats := commandtest.StoreSimulated(t, simulate.Config{NoAI: true, Adjust: func(at time.Time, bot, _ string, b *simulate.Behavior) {
+	began := analysistest.SimulatedEnd.Add(-20 * time.Hour)
+	nats := analysistest.StoreSimulated(t, simulate.Config{NoAI: true, Adjust: func(at time.Time, bot, _ string, b *simulate.Behavior) {
 		if bot == "shop" && at.After(began) {
 			b.Load = simulate.MinLoad
 		}
 	}})
 	for _, flags := range [][]string{nil, {"--from=" + began.Format(time.RFC3339)}} {
-		out, err := runWhy(t, slices.Concat([]string{"BotTrafficStopped", "--max-events=15000"}, flags, nats)...)
+		out, err := runWhy(t, slices.Concat([]string{"BotTrafficStopped", "--max-events=15000"}, flags, commandtest.NATSFlags(nats))...)
 		require.NoError(t, err)
 		require.Contains(t, out, `Likely cause: bot "shop"`)
 	}
@@ -149,8 +153,8 @@ func sumCounter(set *collectors.Set, counter *metric.Def) (n float64) {
 }
 
 func TestSampleIsExtendedForARareBot(t *testing.T) {
-	events := commandtest.TurnLines(december(1, 3, 0), "/v1 rare app a", `,"segment":"acme"`, "") + commandtest.ReleaseEvents()
-	in := commandtest.InputWithBudget(t, 300, "--nats.url="+commandtest.ServeEvents(t, events).URL())
+	events := analysistest.TurnLines(december(1, 3, 0), "/v1 rare app a", `,"segment":"acme"`, "") + analysistest.ReleaseEvents()
+	in := analysistest.StreamInput(analysistest.Serve(t, events), 300)
 	question, err := Lookup("Fallback rate")
 	require.NoError(t, err)
 	for scope, isPartial := range map[*readScope]bool{

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
 )
 
@@ -176,9 +176,9 @@ func TestNamesAreInertInMarkdown(t *testing.T) {
 }
 
 func TestEncodedNamesMatchUnlessTheLiteralNameExists(t *testing.T) {
-	script := &commandtest.Script{}
+	script := &analysistest.Script{}
 	for i := range 200 {
-		at := commandtest.ScriptStart.Add(time.Duration(i) * time.Minute)
+		at := analysistest.ScriptStart.Add(time.Duration(i) * time.Minute)
 		id := fmt.Sprint("a", i)
 		if i == 150 {
 			script.Event(at, id, id, "custom", `,"event":"release"`)
@@ -195,6 +195,6 @@ func TestEncodedNamesMatchUnlessTheLiteralNameExists(t *testing.T) {
 		return out
 	}
 	assert.Regexp(t, `--bot='Support Bot' --segment='?Müller'? --channel=web/eu `, run("--segment=M%C3%BCller"))
-	script.Add(commandtest.ScriptStart, "Support+Bot", "message.user", "fallback")
+	script.Add(analysistest.ScriptStart, "Support+Bot", "message.user", "fallback")
 	assert.Contains(t, run(), "Overall, 100% of 1 bot message")
 }

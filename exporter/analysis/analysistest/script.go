@@ -1,19 +1,11 @@
-package commandtest
+package analysistest
 
 import (
-	"bytes"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"slices"
 	"strings"
-	"testing"
 	"time"
-
-	"github.com/alecthomas/kingpin/v2"
-	"github.com/stretchr/testify/require"
-
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
 // Script builds a file of events for a command.
@@ -58,19 +50,6 @@ func (s *Script) Event(at time.Time, chat, user, kind, fields string) {
 		s.chats, kind, stamp, s.Attributes, chat, user, fields, stored)
 }
 
-// Run runs a command on the events, and returns its standard output and its exit code.
-func (s *Script) Run(t *testing.T, register Register, args ...string) (string, int, error) {
-	t.Helper()
-	app := kingpin.New("", "")
-	name, command := register(app)
-	if _, err := app.Parse(append([]string{name, "--events=-"}, args...)); err != nil {
-		return "", 2, err
-	}
-	var out bytes.Buffer
-	code, err := command(t.Context(), console.Stdio{In: strings.NewReader(s.String()), Out: &out, Err: io.Discard})
-	return out.String(), code, err
-}
-
 // TenantScript returns two days of chats of n tenants with different failure rates. From 12:00 on the second day, most chats of
 // "tenant 7" have the given fault. Only chat.ended names the segment, and it arrives after the short idle timeout of the commands.
 func TenantScript(n int, fault string) *Script {
@@ -97,13 +76,4 @@ func TenantScript(n int, fault string) *Script {
 	s.Reset()
 	s.WriteString(strings.Join(lines, ""))
 	return s
-}
-
-// Output is like Run for a command that must succeed.
-func (s *Script) Output(t *testing.T, register Register, args ...string) string {
-	t.Helper()
-	out, code, err := s.Run(t, register, args...)
-	require.NoError(t, err)
-	require.Zero(t, code)
-	return out
 }

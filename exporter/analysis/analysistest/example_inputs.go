@@ -1,4 +1,5 @@
-package commandtest
+// Package analysistest provides example events for the tests of the analyses and their commands.
+package analysistest
 
 import (
 	"bytes"
@@ -12,7 +13,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/input/eventfile"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
@@ -118,7 +118,7 @@ func ServeEvents(t testing.TB, events string) *embedded.Server {
 		return nil
 	}))
 	server := natstest.Embedded(t)
-	settings := jetstream.StreamSettings{Name: cli.DefaultStream, Subjects: []string{"bot.events.>"}}
+	settings := jetstream.StreamSettings{Name: streamName, Subjects: []string{subjects}}
 	streamConfig := settings.Config()
 	streamConfig.MaxAge = 0
 	streamConfig.DenyPurge = false
