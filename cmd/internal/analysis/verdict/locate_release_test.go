@@ -12,6 +12,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 )
 
+var dec = analysistest.December
+
 func TestVerdictReadsOnlyTheReleaseAndItsBaseline(t *testing.T) {
 	nats := analysistest.Serve(t, analysistest.ReleaseEvents())
 	for name, c := range map[string]struct {
@@ -20,11 +22,11 @@ func TestVerdictReadsOnlyTheReleaseAndItsBaseline(t *testing.T) {
 		want    string // the last two ranges
 	}{
 		"latest release":        {options{}, true, "01 07:00-01 12:48 02 07:00-end"},
-		"release of one bot":    {options{bot: "bank", to: december(2, 11, 30)}, true, "30 10:00-30 12:30 01 10:00-02 12:30"},
-		"other bot's release":   {options{bot: "shop", to: december(2, 11, 30)}, false, "30 10:30-30 12:30 01 10:30-02 12:30"},
-		"release exactly at to": {options{to: december(3, 8, 0)}, true, "01 07:00-01 09:00 02 07:00-03 09:00"},
-		"given time":            {options{from: december(3, 10, 0), to: december(9, 0, 0)}, true, "01 09:00-01 12:48 02 09:00-end"},
-		"time after the end":    {options{from: december(9, 0, 0)}, true, "01 10:48-01 12:48 02 10:48-end"},
+		"release of one bot":    {options{bot: "bank", to: dec(2, 11, 30)}, true, "30 10:00-30 12:30 01 10:00-02 12:30"},
+		"other bot's release":   {options{bot: "shop", to: dec(2, 11, 30)}, false, "30 10:30-30 12:30 01 10:30-02 12:30"},
+		"release exactly at to": {options{to: dec(3, 8, 0)}, true, "01 07:00-01 09:00 02 07:00-03 09:00"},
+		"given time":            {options{from: dec(3, 10, 0), to: dec(9, 0, 0)}, true, "01 09:00-01 12:48 02 09:00-end"},
+		"time after the end":    {options{from: dec(9, 0, 0)}, true, "01 10:48-01 12:48 02 10:48-end"},
 		"canary":                {options{old: "/v1", new: "/v2", channel: "web"}, true, "02 07:02-end"},
 		"canary elsewhere":      {options{old: "/v1", new: "/v2", channel: "sms"}, false, "02 10:48-end"},
 	} {
@@ -48,7 +50,7 @@ func TestVerdictReadsOnlyTheReleaseAndItsBaseline(t *testing.T) {
 	require.NoError(t, err)
 	require.Empty(t, part.Ranges, "a stream that fits the budget is read whole")
 
-	_, read, err := judgeRelease(t.Context(), analysistest.StreamInput(nats, 100), options{from: december(3, 11, 0)})
+	_, read, err := judgeRelease(t.Context(), analysistest.StreamInput(nats, 100), options{from: dec(3, 11, 0)})
 	require.NoError(t, err)
 	require.Empty(t, read.Warnings, "the invalid event is outside the compared hours")
 	require.EqualValues(t, 724, read.StreamSize)
@@ -61,8 +63,8 @@ func TestNewReleaseIsRecognizedByItsVersion(t *testing.T) {
 }
 
 func TestSampleIsExtendedForARareBot(t *testing.T) {
-	events := analysistest.TurnLines(december(1, 3, 0), "/v1 rare app a", `,"segment":"acme"`, "") + analysistest.ReleaseEvents()
+	events := analysistest.TurnLines(dec(1, 3, 0), "/v1 rare app a", `,"segment":"acme"`, "") + analysistest.ReleaseEvents()
 	in := analysistest.StreamInput(analysistest.Serve(t, events), 300)
-	_, _, err := judgeRelease(t.Context(), in, options{bot: "rare", from: december(3, 10, 0)})
+	_, _, err := judgeRelease(t.Context(), in, options{bot: "rare", from: dec(3, 10, 0)})
 	require.NotErrorIs(t, err, chats.ErrNoMatch, "verdict must find the bot outside the compared hours")
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/rejections"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/suggest"
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
@@ -23,7 +22,7 @@ import (
 func printResult(out io.Writer, r *Result, bot string, next suggest.FollowUp) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	if next.Segment != "" {
-		fmt.Fprintf(w, "Only the chats of the segment \"%s\" were compared.\n", printable(next.Segment))
+		fmt.Fprintf(w, "Only the chats of the segment \"%s\" were compared.\n", console.Printable(next.Segment))
 	}
 	fmt.Fprintf(w, "Compared %s since %s with %s %s.\n\n", console.Plural(r.New, "chat"), r.Since.UTC().Format(time.RFC3339),
 		console.Plural(r.Old, "chat"), describeBaseline(r.BaselineDays))
@@ -69,8 +68,6 @@ func describeBaseline(days []int) string {
 	return fmt.Sprintf("from the same hours %s and %d days earlier", strings.Join(numbers, ", "), days[last])
 }
 
-func printable(text string) string { return strings.Map(metric.Printable, text) }
-
 func isWorse(k Change) bool { return k.Assessment == Worse }
 
 func isChanged(k Change) bool { return k.Assessment == Changed }
@@ -93,7 +90,7 @@ func printComparisons(w io.Writer, r *Result) (printed bool) {
 	}
 	for i := range r.Bots {
 		b := &r.Bots[i]
-		fmt.Fprintf(w, "Bot %s: %s (%s, %d in the baseline)\n", printable(b.Bot), b.Verdict, console.Plural(b.New, "chat"), b.Old)
+		fmt.Fprintf(w, "Bot %s: %s (%s, %d in the baseline)\n", console.Printable(b.Bot), b.Verdict, console.Plural(b.New, "chat"), b.Old)
 		if printChanges(w, &b.Comparison) {
 			printed = true
 		} else {
@@ -131,7 +128,7 @@ func printChanges(w io.Writer, c *Comparison) bool {
 		if k.Tolerance > 0 {
 			tolerance = formatDifference(k.Unit, k.Tolerance)
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s%s\t±%s\t%s\t%s\n", printable(k.Name), report.FormatValue(k.Unit, k.Old), report.FormatValue(k.Unit, k.New),
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s%s\t±%s\t%s\t%s\n", console.Printable(k.Name), report.FormatValue(k.Unit, k.Old), report.FormatValue(k.Unit, k.New),
 			sign, formatDifference(k.Unit, math.Abs(k.Difference)), formatDifference(k.Unit, k.Margin), tolerance, result)
 	}
 	fmt.Fprintln(w, describeFurtherChecks(c))
@@ -147,7 +144,7 @@ func describeFurtherChecks(c *Comparison) string {
 	var checks []string
 	for i := range c.Passed {
 		k := &c.Passed[i]
-		checks = append(checks, fmt.Sprintf("%s (%s)", printable(k.Name), formatDifference(k.Unit, k.Tolerance)))
+		checks = append(checks, fmt.Sprintf("%s (%s)", console.Printable(k.Name), formatDifference(k.Unit, k.Tolerance)))
 	}
 	checks = append(checks, fmt.Sprintf("Loss of a type of event (%.0f%%)", 100*StoppedShare))
 	return "Also checked, with their tolerances: " + strings.Join(checks, ", ") + "."
@@ -177,7 +174,7 @@ func adjustmentNotes(r *Result) (lines []string) {
 			if len(r.Bots) > 1 {
 				note = "Bot " + b.Bot + ": " + note
 			}
-			lines = append(lines, printable(note))
+			lines = append(lines, console.Printable(note))
 		}
 	}
 	if lines != nil {
@@ -196,7 +193,7 @@ func printNotes(w io.Writer, r *Result) {
 	printParagraph(w, adjustmentNotes(r))
 	var shifts, rejected, doubts []string
 	for _, m := range r.Shifts {
-		shifts = append(shifts, fmt.Sprintf("Chats with %s went from %.0f%% to %.0f%% of all chats.", printable(m.Name), 100*m.Old, 100*m.New))
+		shifts = append(shifts, fmt.Sprintf("Chats with %s went from %.0f%% to %.0f%% of all chats.", console.Printable(m.Name), 100*m.Old, 100*m.New))
 	}
 	if len(shifts) > 0 && len(r.BaselineDays) > 0 {
 		shifts = append(shifts, "The old values are adjusted to the new mix of chats, unless that would hide a severe change.")
@@ -221,7 +218,7 @@ func printNotes(w io.Writer, r *Result) {
 	}
 	printParagraph(w, rejected)
 	for _, doubt := range r.Doubts {
-		doubts = append(doubts, printable(doubt))
+		doubts = append(doubts, console.Printable(doubt))
 	}
 	printParagraph(w, doubts)
 }

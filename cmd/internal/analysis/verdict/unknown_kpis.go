@@ -51,7 +51,7 @@ func hideResponseTimes(c *Comparison) {
 // markNotMeasured moves a KPI to c.NotMeasured, unless it is clearly better or worse. It copies the slices, because
 // comparisons can share them.
 func markNotMeasured(c *Comparison, kpi string) {
-	i := slices.IndexFunc(c.KPIs, func(k Change) bool { return k.Name == kpi && !isWorse(k) && k.Assessment != Better })
+	i := slices.IndexFunc(c.KPIs, func(k Change) bool { return k.Name == kpi && k.Assessment != Worse && k.Assessment != Better })
 	if i >= 0 {
 		c.KPIs = slices.Delete(slices.Clone(c.KPIs), i, i+1)
 		c.NotMeasured = append(slices.Clone(c.NotMeasured), kpi)

@@ -3,9 +3,7 @@ package why
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strings"
-	"time"
 
 	"github.com/alecthomas/kingpin/v2"
 
@@ -51,79 +49,27 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			return 2, errors.New("invalid --chat-url: expected a URL that contains {chat} as a placeholder for the chat ID")
 		}
 		scope := readScope{span: span, bot: flags.Bot, channel: flags.Channel, segment: flags.Segment, maxEvents: *maxEvents}
-		scope.mayBeEncoded = true
-		read, err := readCases(ctx, in, question, scope)
+		found, err := Investigate(ctx, in, question, scope)
+		if errors.Is(err, ErrEmptyPeriod) {
+			return 2, err
+		}
 		if err != nil {
 			return 1, err
 		}
-		cases := read.cases
-		flags.Bot = cases.Bot
-		flags.Channel = cases.Channel
-		flags.Segment = cases.Segment
-		stored := read.Stored
-		end := time.Unix(0, read.set.Clock()).In(stored.To.Location())
-		if in.File != nil {
-			end = stored.To
-			cases.AssumeQuietUntil(time.Now())
-		}
-		if span.To.IsZero() {
-			span.To = end
-		}
-		startsTooLate := span.From.After(stored.To) && !question.Traffic // if all traffic has stopped, the period has no events
-		if startsTooLate || span.From.After(span.To) || span.To.Before(stored.From) {
-			return 2, fmt.Errorf("no events in the selected period; the available events are %s", stored)
-		}
-		if err := cases.CheckFilterMatched(read.set); err != nil {
-			return 1, err
-		}
-		log := in.DescribeChatLog()
-		if err := checkKPIIsKnown(question, cases, log); err != nil {
-			return 1, err
-		}
-		answer := cases.Explain(span.From, span.To)
-		lacksPast := answer.lacksPast() && !question.Traffic
-		if lacksPast {
-			span.From = time.Time{}
-			answer = cases.Explain(span.From, span.To)
-		}
-		judgedUntil := cases.JudgedUntil()
-		// An export can end in the middle of chats, which then look abandoned. A problem that seems to
-		// begin only in those last minutes is therefore not reported.
-		cut := stored.To.Add(-cases.IdleTime())
-		if in.File != nil && span.From.IsZero() && answer.Since.After(cut) && cut.After(stored.From) {
-			answer = cases.Explain(span.From, cut)
-			judgedUntil = cut
-		}
-		switch {
-		case answer.UsuallyClosed:
-		case answer.Now.All+answer.Before.All == 0:
-			return 1, noCasesError(question, log)
-		case answer.Before.All == 0 && question.Traffic:
-			return 1, fmt.Errorf("no earlier day to compare the traffic with; the events must include the same hours of an earlier day, "+
-				"but are %s", stored)
-		}
-		r := result{Answer: answer, question: answer.Question, link: *link, zone: in.Config.KPIs.Session.Location, read: read.coverage}
-		r.bot = flags.Bot
-		r.channel = flags.Channel
-		r.from = span.From
-		r.lacksPast = lacksPast
-		r.next = flags.NewFollowUp(in, read.ReadResult)
-		if !answer.Since.IsZero() {
-			r.release = cases.NearestRelease(answer.Since)
-		}
-		if judgedUntil.Before(span.To) {
-			r.excludedAfter = judgedUntil
-			r.excludedChats = cases.ActiveAfter(judgedUntil)
-		}
-		r.fromRelease = r.release != nil && r.release.At.Sub(span.From).Abs() < time.Minute
-		r.unknownReason, err = explainUnknownResult(in, cases, &r)
-		if err != nil {
-			return 1, err
-		}
+		flags.Channel = found.Channel // The suggested commands get the decoded names.
+		flags.Segment = found.Segment
+		r := result{Investigation: found, question: found.Question, link: *link, zone: in.Config.KPIs.Session.Location}
+		r.next = flags.NewFollowUp(in, found.Read)
 		if format == "json" {
 			r.writeWeighting(std.Err)
 			return 0, cli.WithOutput(flags.Output, std.Out, r.writeJSON)
 		}
 		return 0, cli.WithOutput(flags.Output, std.Out, r.writeText)
 	}
+}
+
+func addMaxEventsFlag(cmd *kingpin.CmdClause) *uint64 {
+	return cmd.Flag("max-events", "Approximate number of events to read from the stream. From a larger stream, the command reads the "+
+		"latest hours and the same hours on three earlier days. Defaults to 1000000, or more if few events match --bot, --channel "+
+		"and --segment. A file is always read whole.").PlaceHolder("NUMBER").Uint64()
 }

@@ -1,17 +1,21 @@
 package why
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 )
 
 // Each type of cause has its own wording, and the advice depends on which causes were found.
@@ -60,16 +64,6 @@ Check the bot itself, its latest release, and the services that every chat depen
 	}
 }
 
-func TestEveryKPIThatAReportTestsHasAQuestion(t *testing.T) {
-	for _, m := range collectors.Catalog() {
-		for _, k := range m.KPIs {
-			if _, err := Lookup(k.Name); k.Testable() && (len(k.GroupBy) == 0 || k.NoDirection) {
-				require.NoError(t, err, "add the KPI to why/questions.go")
-			}
-		}
-	}
-}
-
 // Every name that the why command accepts must be an existing alert or KPI. An alert's text must
 // mention the why command if and only if the command supports that alert.
 func TestWhyQuestionsMatchAlertsAndKPIs(t *testing.T) {
@@ -106,23 +100,12 @@ func TestWhyQuestionsMatchAlertsAndKPIs(t *testing.T) {
 	require.Greater(t, len(named), 10)
 }
 
-func TestNoCasesErrorGivesTheIdleTime(t *testing.T) {
-	for name, want := range map[string]string{
-		"BotChatsAbandoned": "idle for 10 minutes$", "BotSilent": "idle for 3 minutes$", "BotToolErrorsHigh": "events for this KPI$",
-	} {
-		t.Run(name, func(t *testing.T) {
-			question, err := Lookup(name)
-			require.NoError(t, err)
-			require.Regexp(t, want, noCasesError(question, nil).Error())
-		})
-	}
-}
-
 func TestWhySaysWhichChatsHaveNoOutcomeYet(t *testing.T) {
 	question, err := Lookup("BotChatsAbandoned")
 	require.NoError(t, err)
-	r := result{question: question, zone: time.FixedZone("JST", 9*3600), excludedAfter: time.Date(2026, 3, 10, 0, 20, 0, 0, time.UTC)}
-	r.excludedChats = 7
+	r := result{question: question, zone: time.FixedZone("JST", 9*3600)}
+	r.ExcludedAfter = time.Date(2026, 3, 10, 0, 20, 0, 0, time.UTC)
+	r.ExcludedChats = 7
 	var text, document strings.Builder
 	require.NoError(t, r.writeText(&text))
 	require.Regexp(t, "^This answer leaves out 7 chats with activity after 2026-03-10 09:20 JST", text.String())
@@ -130,17 +113,26 @@ func TestWhySaysWhichChatsHaveNoOutcomeYet(t *testing.T) {
 	require.Contains(t, document.String(), `"excluded_after": "2026-03-10T09:20:00+09:00"`)
 }
 
-func TestNoCasesErrorForAChatLogPointsToItsColumns(t *testing.T) {
-	question, err := Lookup("Fallback rate")
-	require.NoError(t, err)
-	require.EqualError(t, noCasesError(question, &report.ChatLog{Columns: []string{"fallback"}}),
-		"found no bot messages to analyze; check that the right columns were recognized")
-}
-
-func TestNoCasesErrorForAChatLogWorksForAKPIThatNeedsNoSignal(t *testing.T) {
-	question, err := Lookup("BotChatsAbandoned")
-	require.NoError(t, err)
-	require.Nil(t, question.Signal())
-	require.EqualError(t, noCasesError(question, &report.ChatLog{}), "found no chats to analyze; check that the right columns "+
-		"were recognized, or try again later, because a chat is analyzed only after it has been idle for 10 minutes")
+func TestEncodedNamesMatchUnlessTheLiteralNameExists(t *testing.T) {
+	script := &analysistest.Script{}
+	for i := range 200 {
+		at := analysistest.ScriptStart.Add(time.Duration(i) * time.Minute)
+		id := fmt.Sprint("a", i)
+		if i == 150 {
+			script.Event(at, id, id, "custom", `,"event":"release"`)
+		}
+		script.Event(at, id, id, "message.user", `,"segment":"Müller"`)
+		script.Event(at, id, id, "message.bot", fmt.Sprintf(`,"fallback":%t`, i >= 150))
+	}
+	run := func(args ...string) string {
+		file := filepath.Join(t.TempDir(), "events.jsonl")
+		events := strings.NewReplacer(`"shop"`, `"Support Bot"`, `"web"`, `"web/eu"`).Replace(script.String())
+		require.NoError(t, os.WriteFile(file, []byte(events), 0o600))
+		out, err := runWhy(t, append(args, "Fallback rate", "--events="+file, "--bot=Support+Bot", "--channel=web%2Feu")...)
+		require.NoError(t, err)
+		return out
+	}
+	assert.Regexp(t, `--bot='Support Bot' --segment='?Müller'? --channel=web/eu `, run("--segment=M%C3%BCller"))
+	script.Add(analysistest.ScriptStart, "Support+Bot", "message.user", "fallback")
+	assert.Contains(t, run(), "Overall, 100% of 1 bot message")
 }

@@ -16,35 +16,26 @@ import (
 
 // result holds everything that the why command prints.
 type result struct {
-	Answer
-	question      *Question
-	from          time.Time      // the value of --from; zero if it is not set
-	release       *chats.Release // release near the time of the change; nil if there is none
-	lacksPast     bool           // there are no cases before --from
-	fromRelease   bool           // --from is the time of that release, as in the command that verdict suggests
-	excludedAfter time.Time      // chats that were active after this time have no outcome yet; zero if none is left out
-	excludedChats int            // the number of those chats
-	link          string         // URL template in which {chat} stands for a chat ID; optional
-	zone          *time.Location
-	bot, channel  string // the values of --bot and --channel
-	next          suggest.FollowUp
-	read          coverage
-	unknownReason string // set if the input cannot measure the KPI
+	Investigation
+	question *Question
+	link     string // URL template in which {chat} stands for a chat ID; optional
+	zone     *time.Location
+	next     suggest.FollowUp
 }
 
 // writeText prints the result for human readers.
 func (r *result) writeText(out io.Writer) error {
-	if r.unknownReason != "" {
-		_, err := fmt.Fprintln(out, "This KPI is unknown, because", r.unknownReason)
+	if r.UnknownReason != "" {
+		_, err := fmt.Fprintln(out, "This KPI is unknown, because", r.UnknownReason)
 		return err
 	}
 	q := r.question
-	if r.excludedChats > 0 {
+	if r.ExcludedChats > 0 {
 		fmt.Fprintf(out, "This answer leaves out %s with activity after %s, because the outcome is not known yet.\n",
-			console.Plural(r.excludedChats, "chat"), r.clock(r.excludedAfter))
+			console.Plural(r.ExcludedChats, "chat"), r.clock(r.ExcludedAfter))
 	}
 	if r.next.Segment != "" {
-		fmt.Fprintf(out, "Only the chats of the segment \"%s\" were analyzed.\n", printable(r.next.Segment))
+		fmt.Fprintf(out, "Only the chats of the segment \"%s\" were analyzed.\n", console.Printable(r.next.Segment))
 	}
 	r.writeRates(out)
 	r.writeStart(out)
@@ -68,10 +59,11 @@ func (r *result) writeText(out io.Writer) error {
 	if r.mayNeedMoreChannels() {
 		steps = append(steps, "One channel can have too few "+q.Cases+" to show a cause. To analyze all channels, omit --channel.")
 	}
-	if r.release != nil && !q.ServiceDesk {
-		step := fmt.Sprintf("The bot %s had a release at %s.", r.release.Bot, r.clock(r.release.At))
-		if r.Causes != nil && !r.fromRelease { // otherwise, verdict would only suggest this command again
-			step += " To check that release, run: " + r.next.Command(r.release.Bot, "verdict", suggest.TimeFlag("from", r.release.At))
+	if r.Release != nil && !q.ServiceDesk {
+		step := fmt.Sprintf("The bot %s had a release at %s.", r.Release.Bot, r.clock(r.Release.At))
+		isSuggestedByVerdict := r.Release.At.Sub(r.From).Abs() < time.Minute
+		if r.Causes != nil && !isSuggestedByVerdict { // otherwise, verdict would only suggest this command again
+			step += " To check that release, run: " + r.next.Command(r.Release.Bot, "verdict", suggest.TimeFlag("from", r.Release.At))
 		}
 		steps = append(steps, step)
 	}
@@ -79,10 +71,8 @@ func (r *result) writeText(out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	return r.read.writeText(out, r.Since)
+	return r.writeCoverage(out)
 }
-
-const timeLayout = "2006-01-02 15:04 MST"
 
 func (r *result) clock(t time.Time) string { return t.In(r.zone).Format(timeLayout) }
 
@@ -91,7 +81,7 @@ func (r *result) period(from, to time.Time) string { return r.clock(from) + " to
 // writeRates prints the period of the problem, and the rates during, before and after it.
 func (r *result) writeRates(out io.Writer) {
 	rate := func(s Share) string {
-		return printable(r.question.Describe(s.Percent(), countCases(s.All, r.question.Cases)))
+		return console.Printable(r.question.Describe(s.Percent(), countCases(s.All, r.question.Cases)))
 	}
 	switch {
 	case r.Since.IsZero():
@@ -99,7 +89,7 @@ func (r *result) writeRates(out io.Writer) {
 	case r.UsuallyClosed:
 		fmt.Fprintf(out, "Since %s, no chats were expected, because the same hours of earlier weeks had none.\n", r.clock(r.Since))
 	case r.Now.All == 0:
-		fmt.Fprintf(out, "Since %s, there have been no %s.\n", r.clock(r.Since), printable(r.question.Cases))
+		fmt.Fprintf(out, "Since %s, there have been no %s.\n", r.clock(r.Since), console.Printable(r.question.Cases))
 	case r.Ended.IsZero():
 		fmt.Fprintf(out, "Since %s, %s%s\n", r.clock(r.Since), rate(r.Now), comparedWith(r.Before))
 	default:
@@ -112,12 +102,12 @@ func (r *result) writeRates(out io.Writer) {
 // writeStart says why the figures do not start at --from.
 func (r *result) writeStart(out io.Writer) {
 	switch {
-	case r.lacksPast:
+	case r.LacksPast:
 		fmt.Fprintln(out, "There are no chats before --from to compare with, so the command looked for a later change.")
-	case r.from.IsZero():
-	case r.Since.After(r.from):
+	case r.From.IsZero():
+	case r.Since.After(r.From):
 		fmt.Fprintln(out, "The problem began later than --from.")
-	case r.Since.Before(r.from):
+	case r.Since.Before(r.From):
 		fmt.Fprintln(out, "The problem began before --from. Alerts and reports show it later, because they count a chat when it times out.")
 	}
 }
@@ -126,8 +116,8 @@ func (r *result) writeStart(out io.Writer) {
 func (r *result) writeSeparateSearches(out io.Writer) {
 	for i := range r.Causes {
 		if c := &r.Causes[i]; c.Separate != nil {
-			fmt.Fprintf(out, "The %s was also analyzed alone. ", printable(c.Values[len(c.Values)-1].Quoted()))
-			part := result{Answer: *c.Separate, question: c.Separate.Question, zone: r.zone}
+			fmt.Fprintf(out, "The %s was also analyzed alone. ", console.Printable(c.Values[len(c.Values)-1].Quoted()))
+			part := result{Investigation: Investigation{Answer: *c.Separate}, question: c.Separate.Question, zone: r.zone}
 			part.writeRates(out)
 		}
 	}
@@ -158,7 +148,7 @@ func (r *result) writeWeighting(out io.Writer) {
 // mayNeedMoreChannels reports whether a known problem of one channel has neither a cause nor anything that is ruled out.
 func (r *result) mayNeedMoreChannels() bool {
 	isConclusive := slices.ContainsFunc(r.Causes, func(c Cause) bool { return c.Values != nil || c.RuledOut != nil })
-	return r.channel != "" && !r.from.IsZero() && !isConclusive && !r.question.Traffic
+	return r.Channel != "" && !r.From.IsZero() && !isConclusive && !r.question.Traffic
 }
 
 // examinedOnlySegments reports whether the task was to find the segment that an alert is about.
@@ -173,22 +163,22 @@ func (r *result) segmentSteps() (steps []string) {
 		c := &r.Causes[i]
 		if c.Values == nil && r.examinedOnlySegments() {
 			steps = append(steps, "Only segments were compared. To look for other causes, such as a topic, tool or model, run: "+
-				r.next.Command(r.bot, "why", r.question.KPI, suggest.TimeFlag("from", r.Since)))
+				r.next.Command(r.Bot, "why", r.question.KPI, suggest.TimeFlag("from", r.Since)))
 		}
 		if v := c.Values; len(v) == 1 && v[0].Dimension == chats.Segment && c.Before.All > 0 && suggest.IsSafeToPaste(v[0].Name) {
 			within := r.next
 			within.Segment = v[0].Name
 			steps = append(steps, fmt.Sprintf("To look for the cause within %s, run: %s", v,
-				within.Command(r.bot, "why", r.question.Name(), suggest.TimeFlag("from", r.Since))))
+				within.Command(r.Bot, "why", r.question.Name(), suggest.TimeFlag("from", r.Since))))
 		}
 	}
 	if other := r.AlsoWorse; other != nil {
 		args := []string{"why", other.KPI}
-		if !r.from.IsZero() {
-			args = append(args, suggest.TimeFlag("from", r.from))
+		if !r.From.IsZero() {
+			args = append(args, suggest.TimeFlag("from", r.From))
 		}
 		steps = append(steps, fmt.Sprintf("The %s also got worse. To look for the cause, run: %s",
-			strings.ToLower(other.KPI), r.next.Command(r.bot, args...)))
+			strings.ToLower(other.KPI), r.next.Command(r.Bot, args...)))
 	}
 	return steps
 }
@@ -262,51 +252,3 @@ func printAnswer(out io.Writer, question *Question, a Answer, next advice, link 
 	}
 	return nil
 }
-
-// describeCause returns a heading for a cause, followed by indented lines with its figures.
-func describeCause(question *Question, c *Cause, onlySegments bool) []string {
-	if c.Separate != nil {
-		question = c.Separate.Question
-	}
-	heading := "Likely cause: " + c.Values.String() + c.qualifier()
-	cases := "matching " + question.Cases
-	if c.Values == nil {
-		heading = describeRuledOut(c.RuledOut, onlySegments)
-		cases = question.Cases
-	}
-	rate := "  " + question.Describe(c.Percent(), countCases(c.All, cases))
-	if c.Before.All == 0 {
-		return []string{heading, rate + ". There were no " + cases + " before."}
-	}
-	lines := []string{heading, fmt.Sprintf("%s, compared with %.0f%% before.", rate, c.Before.Percent())}
-	if c.ExpectedCases > 0 {
-		lines = append(lines, fmt.Sprintf("  The rate is not much higher, but the number of %s rose from the usual %d to %d.",
-			cases, c.ExpectedCases, c.All))
-	}
-	return lines
-}
-
-// describeRuledOut returns the heading for a rise in which no attribute stands out.
-func describeRuledOut(ruledOut []chats.Dimension, onlySegments bool) string {
-	var names []string
-	for _, dimension := range ruledOut {
-		if (dimension == chats.Segment) == onlySegments {
-			names = append(names, dimension.String())
-		}
-	}
-	switch {
-	case onlySegments && names == nil:
-		return "No segment stands out, but the data does not rule one out."
-	case onlySegments:
-		return "The problem is not limited to one segment."
-	case names == nil:
-		return "No topic, tool or model stands out, but the data does not rule one out."
-	}
-	list := strings.Replace(strings.Join(names, " or "), "topic or tool or", "topic, tool or", 1)
-	return "The problem is not limited to a particular " + list + "."
-}
-
-// countCases returns a number with the matching form of a plural noun, such as "1 chat" for "chats".
-func countCases(n int, cases string) string { return console.Plural(n, strings.TrimSuffix(cases, "s")) }
-
-func printable(text string) string { return strings.Map(metric.Printable, text) }

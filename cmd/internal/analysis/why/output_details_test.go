@@ -2,6 +2,7 @@ package why
 
 import (
 	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -159,4 +160,34 @@ func TestWhyDuringAnIncidentSeesHandoversAndCountsTheChatsThatItLeavesOut(t *tes
 	require.Regexp(t, `^Since [\d-]+ \d\d:\d\d UTC, 90% of 50 chats had a handover request, compared with 0% before`, commandtest.ScriptOutput(t, &script, Command, "BotHandoverRateHigh"))
 	require.Regexp(t, `^This answer leaves out 50 chats with activity after .*\nOverall, 0% of 100 chats`, commandtest.ScriptOutput(t, &script, Command, "Containment rate"))
 	require.JSONEq(t, "50", string(jsonOutput(t, &script, "Containment rate")["excluded_chats"]))
+}
+
+func TestOutputHasTheCauseOfEachChannel(t *testing.T) {
+	var script analysistest.Script
+	for i, c := range []struct {
+		from, to       time.Duration
+		chats          int
+		channel, topic string
+		score          int
+	}{
+		{0, 8, 200, "web", "a", 5}, {0, 10, 300, "web", "b", 5}, {8, 10, 50, "web", "a", 2},
+		{0, 10, 50, "app", "a", 5}, {0, 8, 40, "app", "b", 5}, {8, 10, 10, "app", "b", 4},
+		{0, 10, 30, "kiosk", "a", 5}, {0, 10, 5, "kiosk", "a", 2},
+	} {
+		for n := range c.chats {
+			at := december(1, 0, 1).Add(c.from*time.Hour + (c.to-c.from)*time.Hour*time.Duration(n)/time.Duration(c.chats))
+			sender := fmt.Sprintf("/b shop %s c%d-%d", c.channel, i, n)
+			at = at.Add(time.Duration(i) * time.Second) // The ID of an event is its time.
+			script.WriteString(analysistest.EventLine(at, sender, "message.user", fmt.Sprintf(`,"topic":%q`, c.topic)))
+			script.WriteString(analysistest.EventLine(at.Add(time.Second), sender, "csat.submitted", fmt.Sprint(`,"score":`, c.score)))
+		}
+	}
+	args := []string{"CSAT score", "--from=2025-12-01T08:00:00Z"}
+	text := commandtest.ScriptOutput(t, &script, Command, args...)
+	require.Contains(t, text, `Likely cause: topic "a"`)
+	require.Contains(t, text, `Likely cause: topic "b", channel "app"`+
+		"\n  100% of 10 matching CSAT ratings were 4 or lower on the 5-point scale, compared with 0% before.")
+	document := commandtest.ScriptOutput(t, &script, Command, append(args, "--format=json")...)
+	require.Contains(t, document, `"topic b"`)
+	require.Contains(t, document, `"description": "CSAT ratings were 4 or lower on the 5-point scale"`)
 }

@@ -111,8 +111,8 @@ type exampleJSON struct {
 func (r *result) writeJSON(out io.Writer) error {
 	doc := resultJSON{
 		Name: r.question.Name(), Cases: r.question.Cases, Description: r.question.String(),
-		Since: r.timeJSON(r.Since), Until: r.timeJSON(r.Until), ExcludedAfter: r.timeJSON(r.excludedAfter),
-		Periods: r.read.periodsJSON(),
+		Since: r.timeJSON(r.Since), Until: r.timeJSON(r.Until), ExcludedAfter: r.timeJSON(r.ExcludedAfter),
+		Periods: r.periodsJSON(),
 		Overall: newShareJSON(r.Overall), Causes: []causeJSON{}, ExampleChats: r.examplesJSON(r.Chats),
 	}
 	if !r.Since.IsZero() { // Without a start, the split into two periods is arbitrary.
@@ -135,12 +135,12 @@ func (r *result) writeJSON(out io.Writer) error {
 		}
 		doc.Causes = append(doc.Causes, cause)
 	}
-	if r.release != nil {
-		doc.Release = &releaseJSON{r.release.Bot, r.timeJSON(r.release.At)}
+	if r.Release != nil {
+		doc.Release = &releaseJSON{r.Release.Bot, r.timeJSON(r.Release.At)}
 	}
 	r.addDetailsJSON(&doc)
-	if r.unknownReason != "" {
-		doc.markUnknown(r.unknownReason)
+	if r.UnknownReason != "" {
+		doc.markUnknown(r.UnknownReason)
 	}
 	encoder := json.NewEncoder(out)
 	encoder.SetIndent("", "  ")
@@ -168,7 +168,7 @@ func (r *result) addDetailsJSON(doc *resultJSON) {
 	doc.AbandonedChats = []endingJSON{}
 	doc.UsualPatterns = []patternJSON{}
 	doc.EarlierOutages = []outageJSON{}
-	doc.ExcludedChats = r.excludedChats
+	doc.ExcludedChats = r.ExcludedChats
 	if !r.Ended.IsZero() {
 		doc.Ended = r.timeJSON(r.Ended)
 		doc.After = new(newShareJSON(r.After))

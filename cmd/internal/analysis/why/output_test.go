@@ -34,11 +34,10 @@ func fullResult(t *testing.T) *result {
 	share := func(bad, all int) Share { return Share{Bad: bad, All: all} }
 	zone := time.FixedZone("JST", 9*3600)
 	segment := func(name string) Attributes { return Attributes{{Dimension: chats.Segment, Name: name}} }
-	return &result{
-		question: question, zone: zone, bot: "bank", link: "crm?a&chat={chat}", excludedAfter: december(3, 11, 50), excludedChats: 12,
-		release: &chats.Release{Bot: "shop", At: december(3, 7, 55)},
-		next:    suggest.FollowUp{Program: "bot-exporter", Check: "bot-exporter check"},
-		read: coverage{partial: true, zone: zone, extent: stream.Extent{Messages: 9000}, Sample: lookback.Sample{
+	found := Investigation{
+		Bot: "bank", ExcludedAfter: december(3, 11, 50), ExcludedChats: 12,
+		Release: &chats.Release{Bot: "shop", At: december(3, 7, 55)},
+		Coverage: coverage{partial: true, extent: stream.Extent{Messages: 9000}, Sample: lookback.Sample{
 			Periods: []timetext.TimeRange{{From: december(2, 8, 0).Add(1), To: december(2, 12, 0).Add(1)}, {From: december(3, 7, 30)}},
 		}},
 		Answer: Answer{
@@ -64,6 +63,8 @@ func fullResult(t *testing.T) *result {
 			Weighted:   new(27.0), MayBeOlder: true, SideBySide: true,
 		},
 	}
+	next := suggest.FollowUp{Program: "bot-exporter", Check: "bot-exporter check"}
+	return &result{Investigation: found, question: question, zone: zone, link: "crm?a&chat={chat}", next: next}
 }
 
 func TestWhyPrintsEveryPartOfAnAnswer(t *testing.T) {
@@ -79,10 +80,10 @@ func TestWhyPrintsEveryPartOfAnAnswer(t *testing.T) {
 	r := fullResult(t)
 	show("every part", r)
 	r.Answer = Answer{Since: r.Since, Now: r.Now, Before: r.Before, Overall: r.Now.Plus(r.Before), Endings: r.Endings, Rest: r.Rest, Breakdowns: r.Breakdowns}
-	r.read.partial = false
-	r.unknownReason = "no chat can fail."
+	r.Coverage.partial = false
+	r.UnknownReason = "no chat can fail."
 	show("unknown KPI", r)
-	r.unknownReason = ""
+	r.UnknownReason = ""
 	r.Since = time.Time{}
 	r.Rest.Status = Unclear
 	show("no start and no cause", r)
@@ -118,7 +119,7 @@ func TestWhySaysIfItsFiguresDoNotStartAtFrom(t *testing.T) {
 		r.Since.Add(time.Hour):  "The problem began before --from. Alerts and reports show it later, because they count a chat when it times out.\n",
 	} {
 		var out strings.Builder
-		r.from = from
+		r.From = from
 		r.writeStart(&out)
 		require.Equal(t, want, out.String())
 	}
@@ -126,7 +127,7 @@ func TestWhySaysIfItsFiguresDoNotStartAtFrom(t *testing.T) {
 
 func TestCommandForTheOtherRateKeepsThePeriod(t *testing.T) {
 	r := fullResult(t)
-	r.from = december(3, 7, 0)
+	r.From = december(3, 7, 0)
 	require.Contains(t, r.segmentSteps(), "The chat handover rate also got worse. To look for the cause, run: "+
 		"bot-exporter why 'Chat handover rate' --from=2025-12-03T07:00:00Z --bot=bank")
 }
@@ -157,10 +158,11 @@ func TestWhyListsSixGroups(t *testing.T) {
 }
 
 func TestWhyPointsToAGapNearTheStartOfTheProblem(t *testing.T) {
-	read := fullResult(t).read // The period before the gap has four hours, so the start is accurate to one hour.
+	r := fullResult(t) // The period before the gap has four hours, so the start is accurate to one hour.
 	for since, want := range map[time.Time]bool{december(2, 11, 0): false, december(2, 11, 1): true, december(3, 8, 29): true, december(3, 8, 30): false} {
 		var out strings.Builder
-		require.NoError(t, read.writeText(&out, since))
+		r.Since = since
+		require.NoError(t, r.writeCoverage(&out))
 		require.Equal(t, want, strings.Contains(out.String(), "may have begun"), since)
 	}
 }
@@ -178,7 +180,8 @@ func TestInconclusiveAnswerAboutAChannelSuggestsAllChannels(t *testing.T) {
 	require.NoError(t, err)
 	text := func(channel string, causes ...Cause) string {
 		var out strings.Builder
-		r := result{Answer: Answer{Causes: causes}, question: question, zone: time.UTC, from: time.Unix(1, 0), channel: channel}
+		found := Investigation{Answer: Answer{Causes: causes}, From: time.Unix(1, 0), Channel: channel}
+		r := result{Investigation: found, question: question, zone: time.UTC}
 		require.NoError(t, r.writeText(&out))
 		return out.String()
 	}

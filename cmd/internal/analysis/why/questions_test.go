@@ -96,3 +96,13 @@ func TestDataIsMissingUntilAnEventHasIt(t *testing.T) {
 		assert.Equal(t, want, c.Missing)
 	}
 }
+
+func TestEveryKPIThatAReportTestsHasAQuestion(t *testing.T) {
+	for _, m := range collectors.Catalog() {
+		for _, k := range m.KPIs {
+			if _, err := Lookup(k.Name); k.Testable() && (len(k.GroupBy) == 0 || k.NoDirection) {
+				require.NoError(t, err, "add the KPI to why/questions.go")
+			}
+		}
+	}
+}

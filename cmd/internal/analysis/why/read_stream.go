@@ -3,12 +3,7 @@ package why
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"io"
-	"strings"
 	"time"
-
-	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -30,12 +25,6 @@ type readScope struct {
 	maxEvents             uint64 // 0 chooses the budget automatically
 	limits                count.StreamOptions
 	more                  []*Question // further questions for the same pass
-}
-
-func addMaxEventsFlag(cmd *kingpin.CmdClause) *uint64 {
-	return cmd.Flag("max-events", "Approximate number of events to read from the stream. From a larger stream, the command reads the "+
-		"latest hours and the same hours on three earlier days. Defaults to 1000000, or more if few events match --bot, --channel "+
-		"and --segment. A file is always read whole.").PlaceHolder("NUMBER").Uint64()
 }
 
 // casesRead is the result of readCases.
@@ -130,7 +119,6 @@ func chooseSample(ctx context.Context, in *input.Events, q *Question, r lookback
 	}
 	c.Sample, err = lookback.Choose(ctx, source, extent, r)
 	if err == nil {
-		c.zone = r.Zone
 		c.hasFrom = !r.From.IsZero()
 		c.partial = len(c.Periods) > 1 || c.Periods[0].From.After(extent.From)
 	}
@@ -143,58 +131,4 @@ type coverage struct {
 	partial bool // some events before --to were not read
 	hasFrom bool // the user has said when the problem began
 	extent  stream.Extent
-	zone    *time.Location
-}
-
-// writeText says what was read and how to read more, unless everything was read. The argument since
-// is when the problem began, or zero if none was found.
-func (c *coverage) writeText(w io.Writer, since time.Time) error {
-	if !c.partial {
-		return nil
-	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "\nThe stream has %d events, so only these periods were analyzed:\n", c.extent.Messages)
-	for _, r := range c.Periods {
-		fmt.Fprintf(&b, "  %s\n", c.describe(r))
-	}
-	for i, gap := range c.Gaps() {
-		// A start time that was estimated from the cases can be off by a part of a period.
-		accuracy := c.Periods[i].Length() / 4
-		if c.hasFrom && gap.From.After(since) {
-			fmt.Fprintf(&b, "The time %s is part of the period that you asked about, but was not analyzed.\n", c.describe(gap))
-		} else if !c.hasFrom && since.After(gap.From.Add(-accuracy)) && since.Before(gap.To.Add(accuracy)) {
-			fmt.Fprintf(&b, "The problem may have begun at any time %s. To look there, run the command again with --to=%s.\n",
-				c.describe(gap), gap.To.UTC().Format(time.RFC3339))
-		}
-	}
-	b.WriteString("To look further back, set --from or --to. To read more events, which takes more time and memory, set --max-events.\n")
-	_, err := io.WriteString(w, b.String())
-	return err
-}
-
-func (c *coverage) describe(r timetext.TimeRange) string {
-	if r.To.IsZero() {
-		return "from " + r.From.In(c.zone).Format("2006-01-02 15:04") + " to the last event"
-	}
-	return timetext.TimeRange{From: r.From.In(c.zone), To: r.To.In(c.zone)}.String()
-}
-
-type periodJSON struct {
-	From time.Time  `json:"from"`
-	To   *time.Time `json:"to"` // null for the end of the stream
-}
-
-// periodsJSON returns the periods that were analyzed, or nil if everything was read.
-func (c *coverage) periodsJSON() (list []periodJSON) {
-	if !c.partial {
-		return nil
-	}
-	for _, r := range c.Periods {
-		period := periodJSON{From: r.From.In(c.zone).Truncate(time.Second)}
-		if !r.To.IsZero() {
-			period.To = new(r.To.In(c.zone).Truncate(time.Second))
-		}
-		list = append(list, period)
-	}
-	return list
 }

@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
 )
 
@@ -124,7 +125,7 @@ var (
 // similar. Escaping would not work, because the same text goes to Slack, Teams and email.
 func inertName(name string) string {
 	const dotLeader, toFullWidth = '\u2024', '\uff01' - '!'
-	text := []rune(printable(name))
+	text := []rune(console.Printable(name))
 	if len(text) > maxNameLength {
 		text = append(text[:maxNameLength-1], '…')
 	}

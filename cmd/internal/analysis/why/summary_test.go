@@ -2,17 +2,13 @@ package why
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
 )
 
@@ -86,7 +82,7 @@ func TestWhatEveryChatHasIsNoCause(t *testing.T) {
 }
 
 func TestEachChannelGetsItsOwnCause(t *testing.T) {
-	cases, a := explainExample(t, `CSAT score --from=8
+	cases, _ := explainExample(t, `CSAT score --from=8
 0-8 200 topic=a ask csat:5
 0-10 300 topic=b ask csat:5
 8-10 50 topic=a ask csat:2
@@ -101,14 +97,6 @@ func TestEachChannelGetsItsOwnCause(t *testing.T) {
 		assert.Equal(t, incident.Cause{Name: `topic "b"`, Evidence: inApp}, cases.Summarize("app", hour("8"), hour("10")))
 		assert.Zero(t, cases.Summarize("kiosk", hour("8"), hour("10")))
 	}
-	r := result{Answer: a, question: a.Question, zone: time.UTC}
-	var text, document strings.Builder
-	require.NoError(t, r.writeText(&text))
-	assert.Contains(t, text.String(), `Likely cause: topic "a"`)
-	assert.Contains(t, text.String(), `Likely cause: topic "b", channel "app"`+"\n  "+inApp)
-	require.NoError(t, r.writeJSON(&document))
-	assert.Contains(t, document.String(), `"topic b"`)
-	assert.Contains(t, document.String(), `"description": "CSAT ratings were 4 or lower on the 5-point scale"`)
 }
 
 func TestSmallChannelDoesNotBorrowTheCauseOfAnotherProblem(t *testing.T) {
@@ -173,28 +161,4 @@ func TestNamesAreInertInMarkdown(t *testing.T) {
 	} {
 		assert.Equal(t, want, inertName(name))
 	}
-}
-
-func TestEncodedNamesMatchUnlessTheLiteralNameExists(t *testing.T) {
-	script := &analysistest.Script{}
-	for i := range 200 {
-		at := analysistest.ScriptStart.Add(time.Duration(i) * time.Minute)
-		id := fmt.Sprint("a", i)
-		if i == 150 {
-			script.Event(at, id, id, "custom", `,"event":"release"`)
-		}
-		script.Event(at, id, id, "message.user", `,"segment":"Müller"`)
-		script.Event(at, id, id, "message.bot", fmt.Sprintf(`,"fallback":%t`, i >= 150))
-	}
-	run := func(args ...string) string {
-		file := filepath.Join(t.TempDir(), "events.jsonl")
-		events := strings.NewReplacer(`"shop"`, `"Support Bot"`, `"web"`, `"web/eu"`).Replace(script.String())
-		require.NoError(t, os.WriteFile(file, []byte(events), 0o600))
-		out, err := runWhy(t, append(args, "Fallback rate", "--events="+file, "--bot=Support+Bot", "--channel=web%2Feu")...)
-		require.NoError(t, err)
-		return out
-	}
-	assert.Regexp(t, `--bot='Support Bot' --segment='?Müller'? --channel=web/eu `, run("--segment=M%C3%BCller"))
-	script.Add(analysistest.ScriptStart, "Support+Bot", "message.user", "fallback")
-	assert.Contains(t, run(), "Overall, 100% of 1 bot message")
 }

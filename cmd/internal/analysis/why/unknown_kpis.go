@@ -65,18 +65,18 @@ func (c *Cases) dropUnknownBots() {
 }
 
 // explainUnknownResult returns the reason if a missing signal or the layout of a chat log dictates the result, and "" otherwise.
-func explainUnknownResult(in *input.Events, cases *Cases, r *result) (string, error) {
+func explainUnknownResult(in *input.Events, cases *Cases, a *Answer) (string, error) {
 	switch {
 	case cases.lacked != nil && cases.sendersExpired:
 		return in.DescribeChatLog().Explain(cases.lacked) + " " + report.ExpiredSignalAdvice, nil
 	case cases.lacked != nil:
 		return in.DescribeChatLog().Explain(cases.lacked), nil
-	case !r.question.AboutOutcomes():
-		return chats.ExplainDictatedKPI(in, r.question.Name())
-	case r.Overall.Bad > 0: // A chat can still fail if its answer is missing or very late.
+	case !a.Question.AboutOutcomes():
+		return chats.ExplainDictatedKPI(in, a.Question.Name())
+	case a.Overall.Bad > 0: // A chat can still fail if its answer is missing or very late.
 		return "", nil
-	case r.question.Name() == collectors.Containment.Name:
-		return chats.ExplainDictatedKPI(in, r.question.Name())
+	case a.Question.Name() == collectors.Containment.Name:
+		return chats.ExplainDictatedKPI(in, a.Question.Name())
 	default:
 		return chats.ExplainUnknownOutcomes(in)
 	}

@@ -1,0 +1,36 @@
+package why
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/report"
+)
+
+func TestNoCasesErrorGivesTheIdleTime(t *testing.T) {
+	for name, want := range map[string]string{
+		"BotChatsAbandoned": "idle for 10 minutes$", "BotSilent": "idle for 3 minutes$", "BotToolErrorsHigh": "events for this KPI$",
+	} {
+		t.Run(name, func(t *testing.T) {
+			question, err := Lookup(name)
+			require.NoError(t, err)
+			require.Regexp(t, want, noCasesError(question, nil).Error())
+		})
+	}
+}
+
+func TestNoCasesErrorForAChatLogPointsToItsColumns(t *testing.T) {
+	question, err := Lookup("Fallback rate")
+	require.NoError(t, err)
+	require.EqualError(t, noCasesError(question, &report.ChatLog{Columns: []string{"fallback"}}),
+		"found no bot messages to analyze; check that the right columns were recognized")
+}
+
+func TestNoCasesErrorForAChatLogWorksForAKPIThatNeedsNoSignal(t *testing.T) {
+	question, err := Lookup("BotChatsAbandoned")
+	require.NoError(t, err)
+	require.Nil(t, question.Signal())
+	require.EqualError(t, noCasesError(question, &report.ChatLog{}), "found no chats to analyze; check that the right columns "+
+		"were recognized, or try again later, because a chat is analyzed only after it has been idle for 10 minutes")
+}
