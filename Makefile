@@ -118,7 +118,7 @@ race: export SLOW_TESTS := 1
 race: ## Run the tests of concurrent code under the race detector (needs a C compiler)
 	CGO_ENABLED=1 $(GO) test -race -short -p 4 -vet=off -timeout 30m -skip '^Test(SettingsChange$$|EveryLinkOfTheDemo)' \
 	  ./exporter/engine ./exporter/testutil/faulttest ./exporter/web/... ./exporter/jetstream/... ./exporter/receive ./exporter/receive/internal/publish \
-	  ./exporter/receive/internal/spanlog ./cmd/internal/cli ./cmd/internal/daemon ./cmd/internal/causes
+	  ./exporter/receive/internal/spanlog ./cmd/internal/cli ./cmd/internal/daemon ./exporter/analysis/causes
 	CGO_ENABLED=1 $(GO) test -race -short -vet=off -timeout 30m ./cmd/bot-exporter ./exporter/storage \
 	  -run '^Test(ServeWithEmbeddedNATS|ServeCountsReceivedEvents|ServeNotifies|ReloadApplies|DemoFills|BackfillBeginsAtZero|WatermarkRoundTrips)'
 
@@ -145,7 +145,7 @@ generate: licenses ## Regenerate the shipped and embedded files; never changes t
 
 .PHONY: missing
 missing: $(TOOLS)/promtool ## List the places that a new field, metric or alert must still be added to
-	SLOW_TESTS=1 PROMTOOL=$< $(GO) test -short -run '^TestEvery' ./collectors/... ./dashboards/... ./cmd/internal/analysis/why ./exporter/simulate ./deploy/bridges ./deploy/test/deploytest
+	SLOW_TESTS=1 PROMTOOL=$< $(GO) test -short -run '^TestEvery' ./collectors/... ./dashboards/... ./exporter/analysis/why ./exporter/simulate ./deploy/bridges ./deploy/test/deploytest
 
 # MUTATED restricts the run to some paths. For MUTANT_FLAGS, see .tools/mutants/main.go.
 .PHONY: mutants
@@ -324,8 +324,8 @@ check-snippets: build ## Run the code in the guide to sending traces with the re
 
 .PHONY: check-why
 check-why: ## Simulate regressions and check that "bot-exporter why", the notifications and the report find them
-	WHY_RUNS=10 $(GO) test -count=1 -timeout 30m -v -run '^Test(Causes|ReportListsFaults)$$' ./cmd/internal/analysis/why
-	WHY_SEEDS=31,32,33,34,35,36 $(GO) test -count=1 -timeout 60m -v -run '^TestIncidentsGetTheirCauses' ./cmd/internal/analysis/why
+	WHY_RUNS=10 $(GO) test -count=1 -timeout 30m -v -run '^Test(Causes|ReportListsFaults)$$' ./exporter/analysis/why
+	WHY_SEEDS=31,32,33,34,35,36 $(GO) test -count=1 -timeout 60m -v -run '^TestIncidentsGetTheirCauses' ./exporter/analysis/why
 	FINDINGS_RUNS=300 $(GO) test -count=1 -timeout 30m -v -run '^Test(UneventfulPeriods|FaultsOfSwingingBots|BadWeekends)' ./exporter/report
 
 # The two builds use separate caches and directories, and share only the source.
@@ -378,7 +378,7 @@ bench: $(TOOLS)/nats-server $(TOOLS)/bento $(TOOLS)/prometheus ## Measure speed,
 	$(GO) test -run '^$$' -bench BaselineSnapshot ./collectors
 	$(GO) test -run '^$$' -bench 'LargeChatLog|LastHour' -benchtime 1x -timeout 30m ./cmd/bot-exporter
 	$(GO) test -run '^$$' -bench WhyOnLargeStream -benchtime 1x -timeout 30m ./cmd/bot-exporter
-	$(GO) test -run '^$$' -bench . -benchtime 1x -timeout 30m ./cmd/internal/causes
+	$(GO) test -run '^$$' -bench . -benchtime 1x -timeout 30m ./exporter/analysis/causes
 	$(GO) test -run '^$$' -bench DownloadOfADay -benchtime 3x ./cmd/internal/daemon
 	$(GO) test -run '^$$' -bench 'Scrape$$/^100000$$' ./exporter/web
 	PROMETHEUS=$(TOOLS)/prometheus $(GO) test -run '^$$' -bench 'DashboardWeek|Rules' -benchtime 1x -timeout 30m ./cmd/bot-dashboards

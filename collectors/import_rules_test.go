@@ -136,6 +136,9 @@ func TestImports(t *testing.T) {
 				if !under(from, "cmd") {
 					require.False(t, under(ours, "cmd"), "%s imports %s", s.path, to)
 				}
+				if under(from, "cmd/internal/daemon") {
+					require.False(t, under(ours, "cmd/internal/analysis", "cmd/internal/check"), "%s imports the command %s", s.path, to)
+				}
 				if slices.Contains(core, from) {
 					require.Contains(t, core, ours, "%s is in the core, but imports %s", s.path, to)
 				}
@@ -148,6 +151,7 @@ func TestImports(t *testing.T) {
 				require.Contains(t, allowedInternal, from, "add the new package to allowedInternal")
 				requirePure(t, s.path, from, to, ours, own)
 			case under(from, "exporter"):
+				require.NotContains(t, to, "kingpin", "%s declares flags, which belong in cmd", s.path)
 				if own {
 					require.True(t, under(ours, "exporter", "collectors"), "%s imports %s", s.path, to)
 				}

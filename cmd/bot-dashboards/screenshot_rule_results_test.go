@@ -16,9 +16,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/backfill"
 	"github.com/bot-exporter/bot-exporter/dashboards"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/backfill"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )

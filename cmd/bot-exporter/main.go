@@ -23,12 +23,12 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 	"github.com/prometheus/common/version"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/backfill"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/backfillcmd"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatscmd"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/replay"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/reportcmd"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdictcmd"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/whycmd"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/buildinfo"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
@@ -48,8 +48,8 @@ func main() {
 // name and its implementation.
 var commands = []func(*kingpin.Application) (string, cli.Command){
 	daemon.ServeCommand, healthCommand, daemon.DemoCommand, simulateCommand,
-	replay.Command, backfill.Command, reportcmd.Command, chats.Command, why.Command,
-	verdict.Command, check.Command,
+	replay.Command, backfillcmd.Command, reportcmd.Command, chatscmd.Command, whycmd.Command,
+	verdictcmd.Command, check.Command,
 	metricsCommand, checkConfigCommand, inspectCommand, verifyCommand, backupCommand, restoreCommand, eraseCommand, rekeyCommand,
 	relearnCommand, partitionsCommand, daemon.ReceiveCommand,
 }

@@ -1,6 +1,5 @@
-// Package analysis has one subdirectory for each offline command of bot-exporter: backfill, chats, replay, reportcmd (the command
-// report), verdict and why. Start with command.go in each. The commands read historical events through package input, and never
-// change an exporter's state. The commands why and verdict also share the packages chats, lookback and rejections.
+// Package analysis has one subdirectory for each offline command of bot-exporter. A command has its flags and its output there,
+// starting with command.go, and leaves the work to exporter/input and exporter/analysis. It never changes an exporter's state.
 //
 // The results must agree with the metrics of a running exporter, so the commands apply events with
 // the same collectors and can adopt the settings from the exporter's checkpoint.

@@ -12,13 +12,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/backfill"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/backfillcmd"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatscmd"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/replay"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/reportcmd"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdictcmd"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/whycmd"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
@@ -38,8 +38,8 @@ func TestMain(m *testing.M) {
 var backfillSize = regexp.MustCompile(`(samples=|series=|size=")[\d.]+|\d{3,}( samples| series| bytes\n)`)
 
 var commands = map[string]commandtest.Register{
-	"backfill": backfill.Command, "chats": chats.Command, "replay": replay.Command, "report": reportcmd.Command,
-	"verdict": verdict.Command, "why": why.Command,
+	"backfill": backfillcmd.Command, "chats": chatscmd.Command, "replay": replay.Command, "report": reportcmd.Command,
+	"verdict": verdictcmd.Command, "why": whycmd.Command,
 }
 
 // checkTranscript runs the lines of a golden file that start with "$", in a directory with the analysistest.ExampleFiles. It replaces the

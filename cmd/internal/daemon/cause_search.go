@@ -3,7 +3,7 @@ package daemon
 import (
 	"context"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/causes"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/causes"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
 )

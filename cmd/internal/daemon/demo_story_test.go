@@ -14,11 +14,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/reportcmd"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdictcmd"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/whycmd"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/why"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
@@ -134,17 +135,17 @@ func TestReportWhyAndVerdictFindTheDemoStory(t *testing.T) {
 			for _, kpi := range []string{"shop: Containment rate", "shop: Tool error rate", "bank: LLM error rate"} {
 				require.Contains(t, worse, kpi)
 			}
-			cause := run(why.Command, 0, append(story.releaseFlags(), "Containment rate")...)
+			cause := run(whycmd.Command, 0, append(story.releaseFlags(), "Containment rate")...)
 			require.Regexp(t, `Likely cause: [^\n]*(?i:order)`, cause)
 			require.Contains(t, cause, fmt.Sprintf("The bot shop had a release at %s 20:00", day(0)))
-			judgment := run(verdict.Command, 3, story.releaseFlags()...)
+			judgment := run(verdictcmd.Command, 3, story.releaseFlags()...)
 			require.Contains(t, judgment, "since "+story.release.At.UTC().Format(time.RFC3339))
 			require.Regexp(t, `Containment rate .* worse\n`, judgment)
 
-			require.Regexp(t, `Likely cause: [^\n]*(?i:account)`, run(why.Command, 0, append(story.incidentFlags(), "BotToolErrorsHigh")...))
+			require.Regexp(t, `Likely cause: [^\n]*(?i:account)`, run(whycmd.Command, 0, append(story.incidentFlags(), "BotToolErrorsHigh")...))
 
 			// The output of why suggests a verdict command without --to.
-			require.Regexp(t, `Containment rate .* worse\n`, run(verdict.Command, 3, "--bot=shop"))
+			require.Regexp(t, `Containment rate .* worse\n`, run(verdictcmd.Command, 3, "--bot=shop"))
 		})
 	}
 }

@@ -12,11 +12,11 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatscmd"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/reportcmd"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdictcmd"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/whycmd"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
@@ -64,16 +64,16 @@ func TestStoppedHelpDeskIsKnownAfterItsAcceptancesExpire(t *testing.T) {
 		assert.Regexp(t, want, run(reportcmd.Command, "report --format=csv --bot="+bot, storage), bot)
 	}
 	for _, command := range []string{"why BotHandoverUnanswered", "why BotHandoverUnanswered --max-events=500"} {
-		assert.Contains(t, run(why.Command, command, "--bot=stopped", storage), "100% of")
-		assert.Contains(t, run(why.Command, command, "--bot=partial", storage), "This KPI is unknown")
+		assert.Contains(t, run(whycmd.Command, command, "--bot=stopped", storage), "100% of")
+		assert.Contains(t, run(whycmd.Command, command, "--bot=partial", storage), "This KPI is unknown")
 	}
 	const judge = "verdict --too-few=pass --format=json"
-	assert.Contains(t, run(verdict.Command, judge, storage), `"Handover rate of chats","old":0.66`, "two of the three bots hand over")
-	assert.Regexp(t, `"handover_unanswered": ?true`, run(chats.Command, "chats --format=json --bot=stopped", storage))
-	assert.Contains(t, run(why.Command, "why BotHandoverUnanswered"), report.ExpiredSignalAdvice)
-	assert.Contains(t, run(chats.Command, "chats"), report.ExpiredSignalAdvice)
-	assert.NotContains(t, run(chats.Command, "chats", storage), report.ExpiredSignalAdvice)
-	assert.NotContains(t, run(chats.Command, "chats --bot=calm"), report.ExpiredSignalAdvice)
+	assert.Contains(t, run(verdictcmd.Command, judge, storage), `"Handover rate of chats","old":0.66`, "two of the three bots hand over")
+	assert.Regexp(t, `"handover_unanswered": ?true`, run(chatscmd.Command, "chats --format=json --bot=stopped", storage))
+	assert.Contains(t, run(whycmd.Command, "why BotHandoverUnanswered"), report.ExpiredSignalAdvice)
+	assert.Contains(t, run(chatscmd.Command, "chats"), report.ExpiredSignalAdvice)
+	assert.NotContains(t, run(chatscmd.Command, "chats", storage), report.ExpiredSignalAdvice)
+	assert.NotContains(t, run(chatscmd.Command, "chats --bot=calm"), report.ExpiredSignalAdvice)
 	assert.Contains(t, run(reportcmd.Command, "report"), report.ExpiredSignalAdvice)
 }
 

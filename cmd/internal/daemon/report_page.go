@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/reportcmd"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/suggest"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/report/promsource"
@@ -63,8 +63,8 @@ func (d *daemon) reportConfig(eng *engine.Engine, store engine.Store) (reportpag
 	c := reportpage.Config{Zone: session.Location, Windows: session.Windows, Log: d.log.Logger, Cause: d.pageOptions.Cause}
 	c.Releases = d.pageOptions.Releases
 	flags := slices.Concat(d.pageOptions.ConnectionFlags, d.pageOptions.SettingFlags, d.pageOptions.WhyFlags)
-	c.Why = reportcmd.Why(flags)
-	c.Chats = reportcmd.Chats(flags)
+	c.Why = suggest.Why(flags)
+	c.Chats = suggest.Chats(flags)
 	if d.report.chatDownloads {
 		c.Downloads = chatDownloads{d.newStreamReader(eng), *d.webFlags.WebConfigFile}
 	}

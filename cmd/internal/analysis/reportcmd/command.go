@@ -16,6 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/suggest"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
 	"github.com/bot-exporter/bot-exporter/exporter/input/count"
@@ -214,6 +215,6 @@ func suggestCommands(r *report.Report, f *inputflags.Flags, in *input.Events) {
 		return strings.HasPrefix(flag, "--to=") || strings.HasPrefix(flag, "--channel=")
 	}
 	flags := slices.DeleteFunc(f.NewFollowUp(in, input.ReadResult{}).Flags, isScope)
-	r.Why = Why(flags)
-	r.Chats = Chats(flags)
+	r.Why = suggest.Why(flags)
+	r.Chats = suggest.Chats(flags)
 }
