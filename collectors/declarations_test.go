@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -126,4 +127,15 @@ func TestKPINeedsASignalOnlyIfItHasTheSameFilter(t *testing.T) {
 	for _, c := range []Count{calls, calls.Not("error", "x"), calls.Is("error", "y"), calls.Is("bot", "x"), All(LLMCalls).Is("error", "x")} {
 		require.False(t, countOf(c).Needs(&s), formatSeries(c.Series))
 	}
+}
+
+func TestFilesWithoutAPrefixAreTheModules(t *testing.T) {
+	want := []string{"collectors.go"}
+	for _, m := range Catalog() {
+		want = append(want, m.Name+".go")
+	}
+	files, err := filepath.Glob("*.go")
+	require.NoError(t, err)
+	isOther := regexp.MustCompile(`^(baseline|kpi|set)[_.]|_test\.go$`).MatchString
+	require.ElementsMatch(t, want, slices.DeleteFunc(files, isOther))
 }
