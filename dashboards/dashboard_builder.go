@@ -39,6 +39,7 @@ type board struct {
 
 	alertLimits map[string]rules.Limit // keyed by KPI name
 	alertRules  []*rules.Alert
+	modules     []module // can contribute shared panels
 }
 
 // gridWidth is the number of columns in Grafana's layout grid.

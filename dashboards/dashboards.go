@@ -10,6 +10,8 @@ package dashboards
 
 import (
 	"errors"
+	"fmt"
+	"slices"
 
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
@@ -71,10 +73,9 @@ func modules() []module {
 	}
 }
 
-// sharedPanelsFor returns the panels that other modules contribute to b.
-func sharedPanelsFor(b *board) []*panel {
-	var panels []*panel
-	for _, m := range modules() {
+// sharedPanelsFor returns the panels that other modules contribute to b. The caller must place all of them.
+func sharedPanelsFor(b *board) (panels []*panel) {
+	for _, m := range b.modules {
 		if build := m.sharedPanels[b.UID]; build != nil {
 			panels = append(panels, build(b)...)
 		}
@@ -82,21 +83,46 @@ func sharedPanelsFor(b *board) []*panel {
 	return panels
 }
 
+// checkSharedPanels returns an error for each shared panel that its dashboard does not show.
+func checkSharedPanels(modules []module, boards map[string]*board) (errs []error) {
+	for _, m := range modules {
+		for uid, build := range m.sharedPanels {
+			b := boards[uid]
+			if b == nil {
+				errs = append(errs, fmt.Errorf("shared panels are meant for the unknown dashboard %s", uid))
+				continue
+			}
+			for _, p := range build(b) {
+				if !slices.ContainsFunc(b.Panels, func(placed Panel) bool { return *placed.Title == *p.Title && placed.Type == p.Type }) {
+					errs = append(errs, fmt.Errorf("dashboard %s does not place the shared panel %q", uid, *p.Title))
+				}
+			}
+		}
+	}
+	return errs
+}
+
 // All builds all dashboards.
-func All(cfg Config) ([]Dashboard, error) {
+func All(cfg Config) ([]Dashboard, error) { return buildModules(cfg, modules()) }
+
+func buildModules(cfg Config, modules []module) ([]Dashboard, error) {
 	var all []Dashboard
+	boards := map[string]*board{}
 	_, alertRules, err := rules.Rules(cfg.Rules) // also validates the rule settings
 	errs := []error{err}
 	limits := rules.Limits(cfg.Rules)
-	for _, m := range modules() {
+	for _, m := range modules {
 		if m.fill == nil {
 			continue
 		}
 		b := newBoard(cfg, m, limits, alertRules)
+		b.modules = modules
+		boards[m.uid] = b
 		m.fill(b)
 		d, err := b.build()
 		all = append(all, d)
 		errs = append(errs, err)
 	}
+	errs = append(errs, checkSharedPanels(modules, boards)...)
 	return all, errors.Join(errs...)
 }
