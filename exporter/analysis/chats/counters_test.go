@@ -39,14 +39,15 @@ func TestCasesListEachReplyCallAndRatingWithItsCorrections(t *testing.T) {
 		08:00:13 shop/v2 web a evaluation.given "evaluator":"tone","score":0.5
 		08:00:14 shop/v2 web a evaluation.given "evaluator":"facts","score":0`
 	for name, want := range map[string][]string{
-		"LLM error rate":         {"08:00:02 0/1 in part 0: topic orders, provider p, model m"},
-		"Tool error rate":        {"08:00:06 1/1 in part 1: topic refund, tool crm"},
-		"Fallback rate":          {"08:00:03 0/1 in part 0: topic orders", "08:00:07 1/1 in part 1: topic refund"},
-		"Positive feedback rate": {"08:00:04 0/0 in part 0: topic orders", "08:00:09 0/1 in part 1: topic refund"},
-		"CSAT score":             {"08:00:11 2/1 in part 1: topic refund"},
-		"Score by evaluator":     {"08:00:13 500000000/1tone in part 1: topic refund", "08:00:14 0/1facts in part 1: topic refund"},
+		"llm/LLM error rate":              {"08:00:02 0/1 in part 0: topic orders, provider p, model m"},
+		"tools/Tool error rate":           {"08:00:06 1/1 in part 1: topic refund, tool crm"},
+		"chats/Fallback rate":             {"08:00:03 0/1 in part 0: topic orders", "08:00:07 1/1 in part 1: topic refund"},
+		"feedback/Positive feedback rate": {"08:00:04 0/0 in part 0: topic orders", "08:00:09 0/1 in part 1: topic refund"},
+		"satisfaction/CSAT score":         {"08:00:11 2/1 in part 1: topic refund"},
+		"quality/Score by evaluator":      {"08:00:13 500000000/1tone in part 1: topic refund", "08:00:14 0/1facts in part 1: topic refund"},
 	} {
-		r, records := readStory(t, Options{Old: "/shop/v1", New: "/shop/v2", Turns: true, Itemize: KPINamed(name).PerChat}, story)
+		module, kpi, _ := strings.Cut(name, "/")
+		r, records := readStory(t, Options{Old: "/shop/v1", New: "/shop/v2", Turns: true, Itemize: KPIOf(module, kpi).PerChat}, story)
 		var got []string
 		for _, c := range records[0].Cases {
 			got = append(got, fmt.Sprintf("%s %d/%d%s in part %d: %s", timeOfDay(c.At), c.Numerator, c.Denominator, r.ItemOf(c.Counter),

@@ -1,6 +1,7 @@
 package chats
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -84,13 +85,16 @@ func (m Measure) ItemIn(name string) (item string, ok bool) {
 	return name[len(m.prefix):end], strings.EqualFold(name[:len(m.prefix)]+name[end:], m.prefix+m.suffix)
 }
 
-// KPINamed returns the measure for a KPI of package collectors.
-func KPINamed(name string) Measure {
-	i := slices.IndexFunc(catalog, func(k collectors.KPI) bool { return k.Name == name })
-	if i < 0 {
-		return derived(name, collectors.UnitRatio, &collectors.Tally{}, &collectors.Tally{})
+// KPIOf returns the measure for a KPI of a module, or a measure that counts nothing if the module has been deleted.
+// It panics if the module has no such KPI with tallies.
+func KPIOf(module, name string) Measure {
+	if i := slices.IndexFunc(catalog, func(k collectors.KPI) bool { return k.Name == name }); i >= 0 {
+		return Measure{KPI: catalog[i]}
 	}
-	return Measure{KPI: catalog[i]}
+	if slices.ContainsFunc(collectors.Catalog(), func(m *collectors.Module) bool { return m.Name == module }) {
+		panic(fmt.Sprintf("BUG: the module %s has no KPI named %q that is declared with perChat", module, name))
+	}
+	return derived(name, collectors.UnitRatio, &collectors.Tally{}, &collectors.Tally{})
 }
 
 func derived(name string, unit collectors.Unit, numerator, denominator *collectors.Tally) Measure {
@@ -134,7 +138,7 @@ var (
 	ChatsWithCost      = chatsWith("Chats with a cost", pricedCalls)
 	ChatsWithFallback  = chatsWith("Chats with a fallback", TallyNamed("fallbacks"))
 	ChatsWithKind      = chatsWith("Chats with each kind of event", eventsByKind).itemized("Chats with ", " events")
-	ScoreByEvaluator   = KPINamed("Score by evaluator").itemized("Score by evaluator: ", "")
+	ScoreByEvaluator   = KPIOf("quality", "Score by evaluator").itemized("Score by evaluator: ", "")
 	ChatsWithCustom    = chatsWith("Chats by custom event", customEvents).itemized("Chats by custom event: ", "").withoutDirection()
 	LabelShare         = labelShare()
 )

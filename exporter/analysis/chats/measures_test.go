@@ -48,7 +48,7 @@ func TestMeasuresCountWhatTheirNamesSay(t *testing.T) {
 		{SingleMessageRate, rate, []string{"Chats that end after one message 3/5"}},
 		{RepeatedRate, rate, []string{"User messages sent without a reply 1/6"}},
 		{UnpricedRate, rate, []string{"Unpriced LLM call rate 1/3"}},
-		{KPINamed("Deleted rate"), rate, []string{"Deleted rate 0/0"}},
+		{KPIOf("deleted", "Deleted rate"), rate, []string{"Deleted rate 0/0"}},
 		{BotMessagesPerChat, traits{unit: collectors.UnitMean}, []string{"Bot messages per chat 3/8"}},
 		{TokensPerChat, traits{unit: collectors.UnitCount}, []string{"Tokens per chat 123/8"}},
 		{CostPerChat, traits{unit: collectors.UnitMoney}, []string{"Cost per chat in USD 0.25/8", "Cost per chat in EUR 0.5/8"}},
@@ -102,6 +102,12 @@ func TestItemIsReadFromTheNameOfAMeasure(t *testing.T) {
 }
 
 func TestLookupFindsTheFirstKPIAndToleratesADeletedTally(t *testing.T) {
-	assert.Same(t, catalog[0].PerChat.Numerator, KPINamed(catalog[0].Name).PerChat.Numerator)
+	assert.Same(t, collectors.FallbackRate.PerChat.Numerator, KPIOf("chats", collectors.FallbackRate.Name).PerChat.Numerator)
 	assert.Equal(t, &collectors.Tally{Name: "deleted"}, TallyNamed("deleted"))
+}
+
+func TestUnknownKPIFailsUnlessItsModuleIsDeleted(t *testing.T) {
+	assert.PanicsWithValue(t, `BUG: the module chats has no KPI named "Fallback ratio" that is declared with perChat`,
+		func() { KPIOf("chats", "Fallback ratio") })
+	assert.Equal(t, "Deleted rate", KPIOf("deleted", "Deleted rate").Name)
 }

@@ -117,7 +117,7 @@ func TestRatingAfterAPostscriptBelongsToTheChatThatEnded(t *testing.T) {
 		09:01:00 shop sms a message.user "user":"ada"
 		`
 	const rating = `shop sms a csat.submitted "score":2`
-	votes := KPINamed("CSAT score").PerChat.Denominator
+	votes := KPIOf("satisfaction", "CSAT score").PerChat.Denominator
 	for name, c := range map[string]struct {
 		rest string
 		want []string

@@ -18,7 +18,7 @@ var countColumns = []string{
 
 const maxCurrencies = 5
 
-var missedHandovers = KPINamed("Missed handover rate")
+var missedHandovers = KPIOf("handover", "Missed handover rate")
 
 // Rows is the table of chats. All records stay in memory until the last event, because ratings can still arrive.
 type Rows struct {

@@ -10,8 +10,8 @@ import (
 const quietTime = 10 * time.Minute
 
 var (
-	abandonmentRate = chats.KPINamed("Abandonment rate")
-	handoverRate    = chats.KPINamed("Chat handover rate")
+	abandonmentRate = chats.KPIOf("chats", "Abandonment rate")
+	handoverRate    = chats.KPIOf("handover", "Chat handover rate")
 )
 
 // questions covers every KPI that an alert, a report or a verdict can call worse. A question without names is found by the name of an
@@ -31,7 +31,7 @@ var questions = []Question{
 	},
 	{
 		names: []string{"Containment rate"}, Cases: "chats", predicate: "were escalated to a human agent or abandoned",
-		measure: chats.KPINamed("Containment rate"), idleTimeout: quietTime, abandonment: true,
+		measure: chats.KPIOf("chats", "Containment rate"), idleTimeout: quietTime, abandonment: true,
 	},
 	{
 		names: []string{"BotHandoverFell"}, Cases: "chats", measure: handoverRate, idleTimeout: quietTime, needs: "handover requests",
@@ -42,28 +42,28 @@ var questions = []Question{
 	{
 		names: []string{"BotHandoverUnanswered", "Missed handover rate"},
 		Cases: "handover requests", predicate: "were never accepted by a human agent",
-		measure: chats.KPINamed("Missed handover rate"), idleTimeout: time.Hour, ServiceDesk: true,
+		measure: chats.KPIOf("handover", "Missed handover rate"), idleTimeout: time.Hour, ServiceDesk: true,
 	},
 	{
 		names: []string{"BotHandoverWaitLong", "Average handover wait time"},
 		Cases: "accepted handover requests", predicate: "had a wait time of LIMIT",
-		measure: chats.KPINamed("Average handover wait time"), ServiceDesk: true,
+		measure: chats.KPIOf("handover", "Average handover wait time"), ServiceDesk: true,
 	},
 	{
 		names: []string{"BotFallbackRateHigh", "Fallback rate"}, Cases: "bot messages", predicate: "were fallbacks",
-		measure: chats.KPINamed("Fallback rate"), perTurn: true, needs: Fallbacks,
+		measure: chats.KPIOf("chats", "Fallback rate"), perTurn: true, needs: Fallbacks,
 	},
 	{
 		names: []string{"BotAnswersSlow", "Average bot response time", "Slow reply rate"}, Cases: "bot responses", predicate: "took LIMIT",
-		measure: chats.KPINamed("Average bot response time"), perTurn: true, needs: "response times",
+		measure: chats.KPIOf("chats", "Average bot response time"), perTurn: true, needs: "response times",
 	},
 	{
 		names: []string{"BotNegativeFeedbackHigh", "Positive feedback rate"}, Cases: "feedback ratings", predicate: "were negative",
-		measure: chats.KPINamed("Positive feedback rate"), perTurn: true, ratings: true,
+		measure: chats.KPIOf("feedback", "Positive feedback rate"), perTurn: true, ratings: true,
 	},
 	{
 		names: []string{"BotCSATLow", "BotCSATDropped", "Satisfaction rate", "CSAT score"}, Cases: "CSAT ratings",
-		measure: chats.KPINamed("CSAT score"), ratings: true,
+		measure: chats.KPIOf("satisfaction", "CSAT score"), ratings: true,
 		fixed: []criterion{
 			{"were 3 or lower on the 5-point scale", func(score float32) bool { return score <= 3 }},
 			{"were 4 or lower on the 5-point scale", func(score float32) bool { return score <= 4 }},
@@ -72,11 +72,11 @@ var questions = []Question{
 	},
 	{
 		names: []string{"BotModelErrorsHigh", "LLM error rate"}, Cases: "LLM calls", predicate: "failed",
-		measure: chats.KPINamed("LLM error rate"), perTurn: true, calls: true,
+		measure: chats.KPIOf("llm", "LLM error rate"), perTurn: true, calls: true,
 	},
 	{
 		names: []string{"BotToolErrorsHigh", "Tool error rate"}, Cases: "tool calls", predicate: "failed",
-		measure: chats.KPINamed("Tool error rate"), perTurn: true, calls: true,
+		measure: chats.KPIOf("tools", "Tool error rate"), perTurn: true, calls: true,
 	},
 	{
 		names: []string{"BotSegmentUnhealthy"}, Cases: "chats", predicate: "were abandoned", KPI: "Abandonment rate",
@@ -88,23 +88,23 @@ var questions = []Question{
 	},
 	{
 		names: []string{"BotCSATResponseCollapsed", "Survey response rate"}, Cases: "surveys", predicate: "got no answer",
-		measure: chats.KPINamed("Survey response rate"), perChat: true, idleTimeout: quietTime, ratings: true,
+		measure: chats.KPIOf("satisfaction", "Survey response rate"), perChat: true, idleTimeout: quietTime, ratings: true,
 	},
 	{
 		names: []string{"BotBlocksAboveLastWeek", "Guardrail block rate"}, Cases: "guardrail checks", predicate: "blocked a message",
-		measure: chats.KPINamed("Guardrail block rate"), perTurn: true,
+		measure: chats.KPIOf("quality", "Guardrail block rate"), perTurn: true,
 	},
 	{
 		names: []string{"Guardrail flag rate"}, Cases: "guardrail checks", predicate: "flagged a message",
-		measure: chats.KPINamed("Guardrail flag rate"), perTurn: true,
+		measure: chats.KPIOf("quality", "Guardrail flag rate"), perTurn: true,
 	},
 	{
 		names: []string{"Run success rate"}, Cases: "agent runs", predicate: "did not succeed",
-		measure: chats.KPINamed("Run success rate"), perTurn: true,
+		measure: chats.KPIOf("agents", "Run success rate"), perTurn: true,
 	},
 	{
 		names: []string{"Outreach reply rate"}, Cases: "proactive chats", predicate: "got no reply",
-		measure: chats.KPINamed("Outreach reply rate"), idleTimeout: time.Hour, lastDimension: chats.Topic,
+		measure: chats.KPIOf("chats", "Outreach reply rate"), idleTimeout: time.Hour, lastDimension: chats.Topic,
 	},
 	{
 		names: []string{"BotEvaluationScoreDropped", "Score by evaluator"}, Cases: "evaluations", predicate: `had a score of LIMIT from "ITEM"`,
