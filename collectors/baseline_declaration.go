@@ -1,6 +1,8 @@
 package collectors
 
 import (
+	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -19,13 +21,20 @@ type Baseline struct {
 	Measures []Measure
 	// GaugesOnly says that the baseline has no series of the [BaselineCounters].
 	GaugesOnly bool
+	// Alerts names the alerts that read this baseline alone, because alerts do not have the label kpi.
+	Alerts []string
+	// FindsCause says that the exporter searches for the cause of a worsening, as the command why does for the first of the Alerts.
+	// The alerts on tools, models and segments need no search, because they already name their subject.
+	FindsCause bool
 
+	rank  int          // orders the values of the label kpi; a baseline without a rank comes last
 	kinds []event.Kind // kinds of the events that are observed; empty if closed chats are observed instead
 }
 
 // Measure is a quotient that a [Baseline] learns. Its denominator counts the observations, and its numerator sums
 // their values. A Set reads them from the tallies in [KPI.PerChat].
 type Measure struct {
+	Title   string // names the quotient on the status page
 	KPI     KPI
 	Outcome string // value of the label outcome, which distinguishes the measures of one baseline
 
@@ -47,22 +56,59 @@ func (b *Baseline) Direction(test baseline.Test) string {
 var (
 	onlyWorse    = []baseline.Test{baseline.Worse}
 	onlyCollapse = []baseline.Test{baseline.Collapse}
-	llmOutage    = []string{"llm_errors"}
+	llmOutage    = []string{LLMErrorBaseline.Name}
 )
 
+// Other modules name these baselines as causes, and must compile without the module handover.
+const handoverName, acceptancesName = "handover", "acceptances"
+
 // presence completes the declaration of a baseline that notices when the events of one tally no longer follow those of another.
-func presence(spec baseline.Spec, events, per *Tally, kinds ...event.Kind) *Baseline {
-	spec.Scale = baseline.Rate
-	spec.Tests = onlyCollapse
-	spec.Presence = true
-	spec.Aftermath = time.Hour
-	return &Baseline{Spec: spec, Measures: []Measure{{KPI: KPI{}.perChat(events, per)}}, GaugesOnly: true, kinds: kinds}
+func presence(b Baseline, title string, events, per *Tally) *Baseline {
+	b.Scale = baseline.Rate
+	b.Tests = onlyCollapse
+	b.Presence = true
+	b.Aftermath = time.Hour
+	b.Measures = []Measure{{Title: title, KPI: KPI{}.perChat(events, per)}}
+	b.GaugesOnly = true
+	return &b
+}
+
+// Baselines lists the baselines of all modules, except for twins, which have no series of their own.
+var Baselines = declaredBaselines()
+
+func declaredBaselines() (list []*Baseline) {
+	for _, m := range modules(newDeps(Defaults())) {
+		list = append(list, m.Baselines...)
+	}
+	list = slices.DeleteFunc(list, func(b *Baseline) bool { return b.TwinOf != "" })
+	slices.SortStableFunc(list, func(a, b *Baseline) int { return cmp.Compare(cmp.Or(a.rank, math.MaxInt), cmp.Or(b.rank, math.MaxInt)) })
+	return list
+}
+
+// BaselineNamed returns the baseline for a value of the label kpi, or nil if there is none.
+func BaselineNamed(name string) *Baseline {
+	for _, b := range Baselines {
+		if b.Name == name {
+			return b
+		}
+	}
+	return nil
+}
+
+// KPILabel returns the label kpi, with a value for each of the [Baselines] that matches.
+func KPILabel(match func(*Baseline) bool) metric.Label {
+	var names []string
+	for _, b := range Baselines {
+		if match(b) {
+			names = append(names, b.Name)
+		}
+	}
+	return metric.OneOf("kpi", names...)
 }
 
 // Metrics that compare KPIs with their usual values. They belong to no module.
 var (
-	BaselineKPI = metric.OneOf("kpi", "handover", "csat", "fallback", "abandonment", "negative_feedback", "llm_errors", "tool_errors",
-		"segment_outcome")
+	BaselineKPI          = KPILabel(func(b *Baseline) bool { return !b.GaugesOnly })
 	BaselineObservations = baselineCounter("bot_baseline_observations_total",
 		"Number of observations of a KPI, such as chats or ratings, that were compared with its usual value.")
 	BaselineObserved = baselineCounter("bot_baseline_observed_total",

@@ -1,10 +1,6 @@
 package collectors
 
-import (
-	"slices"
-
-	"github.com/bot-exporter/bot-exporter/collectors/metric"
-)
+import "github.com/bot-exporter/bot-exporter/collectors/metric"
 
 // Gauges for the alerting rules. Like the [BaselineCounters], they belong to no module.
 var (
@@ -50,6 +46,16 @@ var (
 	}
 )
 
+// The likely cause of an incident. The search for causes exports it, so it is not part of a [Set].
+var (
+	Cause         = metric.Label{Name: "cause"}
+	CauseKPI      = KPILabel(func(b *Baseline) bool { return b.FindsCause })
+	IncidentCause = metric.Gauge("bot_incident_cause_info",
+		"Always 1. The label cause describes the likely cause of an open incident in which a KPI got worse. Its wording can change. "+
+			"The label is empty if no single cause stands out.",
+		CauseKPI, Direction, Cause)
+)
+
 // Values of the labels direction and onset.
 const (
 	Up          = "up"
@@ -61,8 +67,7 @@ const (
 
 // subjectGauge defines a gauge for each subject of a baseline.
 func subjectGauge(name, help string, more ...metric.Label) *metric.Def {
-	gaugesOnly := []string{"evaluation_score", "ratings", "acceptances", "llm_calls", "user_messages"}
-	kpi := metric.OneOf(BaselineKPI.Name, slices.Concat(BaselineKPI.Values, gaugesOnly)...)
+	kpi := KPILabel(func(*Baseline) bool { return true })
 	labels := []metric.Label{kpi, Tool.OrNone(), Segment.OrNone(), baselineOutcome, Evaluator.OrNone()}
 	return metric.Gauge(name, help, append(labels, more...)...)
 }

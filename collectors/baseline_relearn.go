@@ -22,7 +22,7 @@ type Relearned struct {
 }
 
 // kpiOfOutcome makes a channel's KPI select the same KPI of its segments, which would otherwise report the change again.
-var kpiOfOutcome = map[string]string{"escalated": "handover", "abandoned": "abandonment"}
+var kpiOfOutcome = map[string]string{"escalated": handoverName, "abandoned": AbandonmentBaseline.Name}
 
 // Relearn resets the selected baselines and closes their incidents. Counters keep their values. If no baseline matches,
 // it changes nothing and returns an error. Otherwise, the Set must only be saved afterwards.

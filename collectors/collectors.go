@@ -102,6 +102,11 @@ type deps struct {
 	stream   streamCounters
 }
 
+func newDeps(cfg Config) deps {
+	pairs := metric.NewPairs(cfg.MaxBots, cfg.MaxChannels)
+	return deps{cfg, pairs, session.New(cfg.Session, pairs), metric.NewSparseCounterVec(LabelOverflow, pairs), newStreamCounters(pairs)}
+}
+
 // DashboardOf returns the UID of the dashboard that shows a module. Most modules have their own
 // dashboard.
 func DashboardOf(module string) string {

@@ -86,7 +86,8 @@ var FeedbackBaseline = &Baseline{
 		Causes: llmOutage, Aftermath: time.Hour,
 		Threshold: baseline.Threshold{Value: 0.4, Window: 24 * time.Hour},
 	},
-	Measures: []Measure{{KPI: NegativeFirstShare.perChat(firstNegatives, firstThumbs)}},
+	Alerts: []string{"BotNegativeFeedbackHigh"}, FindsCause: true, rank: 5,
+	Measures: []Measure{{Title: "Negative feedback rate", KPI: NegativeFirstShare.perChat(firstNegatives, firstThumbs)}},
 	kinds:    []event.Kind{event.FeedbackGiven},
 }
 

@@ -78,14 +78,18 @@ var LLMErrorBaseline = &Baseline{
 		Name: "llm_errors", Scale: baseline.Rate, Tests: onlyWorse, Repeats: true,
 		Threshold: baseline.Threshold{Value: 0.1, Window: 6 * time.Hour},
 	},
-	Measures: []Measure{{KPI: FailedLLMCalls}},
+	Alerts: []string{"BotModelErrorsHigh"}, rank: 6,
+	Measures: []Measure{{Title: "LLM error rate", KPI: FailedLLMCalls}},
 	kinds:    []event.Kind{event.LLMCalled},
 }
 
 // LLMCallsBaseline notices if the bot keeps answering, but no longer reports LLM calls. A user's messages to a human agent need no
 // call, so it does not observe those.
-var LLMCallsBaseline = presence(baseline.Spec{Name: "llm_calls", Bursts: true, Causes: []string{"fallback", "abandonment"}},
-	modelCalls, botAnswers, event.LLMCalled, event.MessageBot)
+var LLMCallsBaseline = presence(Baseline{
+	Spec:  baseline.Spec{Name: "llm_calls", Bursts: true, Causes: []string{FallbackBaseline.Name, AbandonmentBaseline.Name}},
+	rank:  12,
+	kinds: []event.Kind{event.LLMCalled, event.MessageBot},
+}, "Share of responses with an LLM call", modelCalls, botAnswers)
 
 // The numerators and denominators of the KPIs for a single chat.
 var (

@@ -56,7 +56,8 @@ var (
 // TrafficBaseline remembers the number of user messages in each hour, which tells how unusual a silence is.
 var TrafficBaseline = &Baseline{
 	Spec: baseline.Spec{Name: "user_messages", Scale: baseline.Rate, Tests: onlyCollapse, Volume: true}, GaugesOnly: true,
-	Measures: []Measure{{KPI: KPI{Denominator: UserMessageCount.Numerator}.perChat(nil, userMessages)}},
+	Alerts: []string{"BotTrafficStopped"}, rank: 13,
+	Measures: []Measure{{Title: "Share of the usual traffic", KPI: KPI{Denominator: UserMessageCount.Numerator}.perChat(nil, userMessages)}},
 	kinds:    []event.Kind{event.MessageUser},
 }
 

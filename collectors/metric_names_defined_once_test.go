@@ -21,7 +21,7 @@ func allDefs() []*metric.Def {
 	for _, m := range Catalog() {
 		list = append(list, m.Defs...)
 	}
-	return slices.Concat(list, self.Defs(), self.Causes(), self.Embedded(), self.Receiver())
+	return slices.Concat(list, self.Defs(), []*metric.Def{IncidentCause, self.CauseSearches}, self.Embedded(), self.Receiver())
 }
 
 var metricName = regexp.MustCompile(`\bbot_[a-z0-9_]+`)

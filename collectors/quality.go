@@ -71,7 +71,8 @@ var EvaluationBaseline = &Baseline{
 		Causes: llmOutage, Aftermath: time.Hour,
 	},
 	Per: []metric.Label{Evaluator}, GaugesOnly: true,
-	Measures: []Measure{{KPI: ScoreByEvaluator.perChat(scorePercent, givenScores.By(evaluatorOf))}},
+	Alerts: []string{"BotEvaluationScoreDropped"}, rank: 9,
+	Measures: []Measure{{Title: "Evaluation score", KPI: ScoreByEvaluator.perChat(scorePercent, givenScores.By(evaluatorOf))}},
 	kinds:    []event.Kind{event.EvaluationGiven},
 }
 

@@ -78,15 +78,20 @@ var CSATBaseline = &Baseline{
 		Name: "csat", Scale: baseline.Rating, Tests: onlyWorse, Causes: llmOutage, Aftermath: time.Hour,
 		Threshold: baseline.Threshold{Value: 3.5, Window: 7 * 24 * time.Hour, Exempts: baseline.TooFewRatings},
 	},
-	Measures: []Measure{{KPI: AverageFirstScore.perChat(firstPoints, csatVotes)}},
+	Alerts: []string{"BotCSATDropped", "BotCSATLow"}, FindsCause: true, rank: 2,
+	Measures: []Measure{{Title: "CSAT", KPI: AverageFirstScore.perChat(firstPoints, csatVotes)}},
 	kinds:    []event.Kind{event.CSATSubmitted},
 }
 
 // RatingsBaseline notices if users keep writing, but no ratings arrive. The survey may be shown only after a chat with a human agent.
-var RatingsBaseline = presence(baseline.Spec{
-	Name: "ratings", Staffed: true, Causes: []string{"llm_errors", "fallback", "abandonment", "handover", "acceptances"},
-	Threshold: baseline.Threshold{Window: 24 * time.Hour},
-}, csatVotes, firstMessages, event.CSATSubmitted, event.MessageUser)
+var RatingsBaseline = presence(Baseline{
+	Spec: baseline.Spec{
+		Name: "ratings", Staffed: true, Threshold: baseline.Threshold{Window: 24 * time.Hour},
+		Causes: []string{LLMErrorBaseline.Name, FallbackBaseline.Name, AbandonmentBaseline.Name, handoverName, acceptancesName},
+	},
+	rank:  10,
+	kinds: []event.Kind{event.CSATSubmitted, event.MessageUser},
+}, "Share of chats with a rating", csatVotes, firstMessages)
 
 // VotesByScore returns the rows of the CSAT distribution as separate KPIs, from the lowest score to the highest.
 func VotesByScore() (list []KPI) {

@@ -46,12 +46,13 @@ var SegmentBaseline = &Baseline{
 	Spec: baseline.Spec{
 		Name: "segment_outcome", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.25, Spare: 6, Staffed: true, DoubtsBadStart: true,
 		// A chat with a handover can close four hours after its last message.
-		Causes: []string{"llm_errors", "handover", "abandonment"}, Aftermath: 5 * time.Hour,
+		Causes: []string{LLMErrorBaseline.Name, handoverName, AbandonmentBaseline.Name}, Aftermath: 5 * time.Hour,
 	},
-	Per: []metric.Label{Segment, SegmentChats.Label("outcome")},
+	Per:    []metric.Label{Segment, SegmentChats.Label("outcome")},
+	Alerts: []string{"BotSegmentUnhealthy"}, rank: 8,
 	Measures: []Measure{
-		segmentMeasure(session.Escalated, Measure{needs: hasEscalations, shownBy: ChatsOutcome, changesWith: hasHandovers}),
-		segmentMeasure(session.Abandoned, Measure{changesWith: hasFallbacks}),
+		segmentMeasure(session.Escalated, Measure{Title: "Escalation rate", needs: hasEscalations, shownBy: ChatsOutcome, changesWith: hasHandovers}),
+		segmentMeasure(session.Abandoned, Measure{Title: "Abandonment rate", changesWith: hasFallbacks}),
 	},
 }
 

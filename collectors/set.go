@@ -62,13 +62,11 @@ func New(cfg Config) *Set {
 func (s *Set) Samples() int { return metric.Samples(s.families) }
 
 func newSet(cfg Config) *Set {
-	s := &Set{cfg: cfg, pairs: metric.NewPairs(cfg.MaxBots, cfg.MaxChannels)}
-	s.sessions = session.New(cfg.Session, s.pairs)
-	s.overflow = metric.NewSparseCounterVec(LabelOverflow, s.pairs)
+	d := newDeps(cfg)
+	s := &Set{cfg: cfg, pairs: d.pairs, sessions: d.sessions, overflow: d.overflow, stream: d.stream}
 	s.otherBot = s.overflow.Row("*", metric.Bot.Name)
 	s.otherChan = s.overflow.Row("*", metric.Channel.Name)
-	s.stream = newStreamCounters(s.pairs)
-	s.modules = modules(deps{cfg, s.pairs, s.sessions, s.overflow, s.stream})
+	s.modules = modules(d)
 	s.byKind = make([][]*Module, len(event.Kinds())+1)
 	for _, m := range s.modules {
 		for _, k := range m.kinds {

@@ -36,7 +36,8 @@ var ToolErrorBaseline = &Baseline{
 		Name: "tool_errors", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Repeats: true, DoubtsBadStart: true, MayRetire: true,
 		Threshold: baseline.Threshold{Value: 0.2, Window: time.Hour},
 	},
-	Per: []metric.Label{Tool}, Measures: []Measure{{KPI: ToolErrorRate}},
+	Alerts: []string{"BotToolErrorsHigh"}, rank: 7,
+	Per: []metric.Label{Tool}, Measures: []Measure{{Title: "Tool error rate", KPI: ToolErrorRate}},
 	kinds: []event.Kind{event.ToolCalled},
 }
 

@@ -186,7 +186,7 @@ func (b *board) alertList() *panel {
 		labelColumn("Channel", metric.Channel).
 		labelColumn("Segment", alertSegment, minWidth(100)).
 		labelColumn("Tool", alertTool, minWidth(100)).
-		labelColumn("Likely cause", self.Cause, minWidth(296), mapped(regexMapping("(.+)", "Likely cause: $1"))).
+		labelColumn("Likely cause", collectors.Cause, minWidth(296), mapped(regexMapping("(.+)", "Likely cause: $1"))).
 		labelColumn("Severity", severity, cellWidth(80), coloredText(), mapped(severityMapping)).
 		addColumn(alertModule.Name, alertModule.Name, hide()).
 		addColumn(alertRule.Name, "Range", append(hide(), mapped(b.rangeMappings()...))).
@@ -219,13 +219,13 @@ func (b *board) withLikelyCause(e promql.Expr) promql.Expr {
 	if len(names) == 0 {
 		return e
 	}
-	named := b.ofJob(self.IncidentCause).Not(self.Cause, "").Each()
+	named := b.ofJob(collectors.IncidentCause).Not(collectors.Cause, "").Each()
 	for _, kpi := range slices.Sorted(maps.Keys(names)) {
-		named = named.ReplaceLabel(self.CauseKPI, alertName, kpi, names[kpi])
+		named = named.ReplaceLabel(collectors.CauseKPI, alertName, kpi, names[kpi])
 	}
 	alert := []metric.Label{alertName, metric.Bot, metric.Channel}
 	onePerAlert := named.OrOn(promql.Scope{}.Of(alerts).Each(), alert...).Lowest(alert...) // replicas and partitions may disagree
-	return e.MulCopying([]metric.Label{self.Cause}, onePerAlert, alert...)
+	return e.MulCopying([]metric.Label{collectors.Cause}, onePerAlert, alert...)
 }
 
 // withBotAndChannel makes the links of an alert without a bot or a channel select all of them.

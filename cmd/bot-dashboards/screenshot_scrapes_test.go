@@ -112,8 +112,8 @@ func (s scenario) addCause(own seriesSet) {
 	}
 	bot := s.bots[0]
 	for _, kpi := range []string{"handover", "fallback"} {
-		series := labels.FromStrings(model.MetricNameLabel, self.IncidentCause.Name, "job", scenarioJob, "instance", scenarioInstance,
-			"bot", bot.name, "channel", bot.channel, self.CauseKPI.Name, kpi, self.Cause.Name, s.cause)
+		series := labels.FromStrings(model.MetricNameLabel, collectors.IncidentCause.Name, "job", scenarioJob, "instance", scenarioInstance,
+			"bot", bot.name, "channel", bot.channel, collectors.CauseKPI.Name, kpi, collectors.Cause.Name, s.cause)
 		for at := scenarioEnd.Add(-bot.released); !at.After(scenarioEnd); at = at.Add(time.Minute) {
 			own.add(series, at, 1)
 		}

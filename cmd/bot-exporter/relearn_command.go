@@ -16,12 +16,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
-// kpiOfAlert names the baseline that each alert reads, because alerts do not have the label kpi.
-var kpiOfAlert = map[string]string{
-	"BotHandoverRateHigh": "handover", "BotHandoverFell": "handover", "BotCSATDropped": "csat", "BotCSATLow": "csat",
-	"BotFallbackRateHigh": "fallback", "BotChatsAbandoned": "abandonment", "BotNegativeFeedbackHigh": "negative_feedback",
-	"BotModelErrorsHigh": "llm_errors", "BotToolErrorsHigh": "tool_errors", "BotSegmentUnhealthy": "segment_outcome",
-	"BotEvaluationScoreDropped": "evaluation_score", "BotTrafficStopped": "user_messages", "BotEventsMissing": collectors.MissingEvents,
+// kpisOfAlerts returns the value of collectors.BaselineFilter.KPI for each alert that reads a baseline.
+func kpisOfAlerts() map[string]string {
+	kpis := map[string]string{"BotEventsMissing": collectors.MissingEvents}
+	for _, b := range collectors.Baselines {
+		for _, alert := range b.Alerts {
+			kpis[alert] = b.Name
+		}
+	}
+	return kpis
 }
 
 func relearnCommand(app *kingpin.Application) (string, cli.Command) {
@@ -46,7 +49,7 @@ func relearnCommand(app *kingpin.Application) (string, cli.Command) {
 	filter("segment", "Reset only this segment.", &f.Segment)
 	filter("evaluator", "Reset only this evaluator.", &f.Evaluator)
 	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
-		f.KPI = cmp.Or(kpiOfAlert[f.KPI], f.KPI)
+		f.KPI = cmp.Or(kpisOfAlerts()[f.KPI], f.KPI)
 		return 0, state.withStore(ctx, std, func(cfg config.Config, store *storage.Store, begin func() error) error {
 			r, err := engine.Relearn(cfg, store, f, begin)
 			if err == nil {

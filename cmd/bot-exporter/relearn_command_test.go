@@ -214,5 +214,5 @@ func TestRelearnKnowsEveryAlertThatReadsABaseline(t *testing.T) {
 	for _, name := range []string{"BotHandoverWaitLong", "BotHandoverUnanswered", "BotCSATResponseCollapsed"} {
 		delete(want, name) // it has no learned rule, and only earlier observations can exempt a bot from it
 	}
-	require.Equal(t, want, kpiOfAlert)
+	require.Equal(t, want, kpisOfAlerts(), "name each alert in the Alerts of its baseline")
 }

@@ -1,14 +1,10 @@
 package rules
 
-import (
-	"slices"
-
-	"github.com/bot-exporter/bot-exporter/collectors/self"
-)
+import "github.com/bot-exporter/bot-exporter/collectors"
 
 // hasCause reports whether the exporter searches for the causes of the alert's incidents.
 func (i incidentAlert) hasCause() bool {
-	return i.canWorsen() && slices.Contains(self.CauseKPI.Values, i.baseline.Name)
+	return i.canWorsen() && i.baseline.FindsCause
 }
 
 // likelyCause returns a template for a sentence on the cause that the exporter has found. It must follow [declareSubject].
@@ -17,7 +13,7 @@ func (i incidentAlert) likelyCause(b *builder) string {
 	if !i.hasCause() {
 		return ""
 	}
-	return withQuery(printfScope(b.scope).Of(self.IncidentCause).Each()) +
+	return withQuery(printfScope(b.scope).Of(collectors.IncidentCause).Each()) +
 		`{{ $cause := "" }}{{ range sortByLabel "cause" . }}{{ $cause = label "cause" . }}{{ end }}` +
 		"{{ with $cause }} Likely cause: {{ . }}.{{ else }} No single cause stands out so far.{{ end }}{{ end }}"
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/prometheus/promql"
 	"github.com/stretchr/testify/assert"
 
-	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
 func TestSummaryEndsWithTheLikelyCause(t *testing.T) {
@@ -46,5 +46,5 @@ func TestEverySearchedKPIHasOneAlertWithItsCause(t *testing.T) {
 			kpis = append(kpis, a.CauseKPI)
 		}
 	}
-	assert.ElementsMatch(t, self.CauseKPI.Values, kpis)
+	assert.ElementsMatch(t, collectors.CauseKPI.Values, kpis)
 }

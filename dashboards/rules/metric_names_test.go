@@ -20,7 +20,7 @@ import (
 func knownNames(t *testing.T) map[string][]string {
 	t.Helper()
 	known := map[string][]string{"up": {}, "ALERTS": {"alertname", "alertstate", "bot", "channel", "severity", "job", "module", "window", "baseline", "tool", "segment", "outcome"}}
-	defs := append(slices.Concat(self.Defs(), self.Causes(), self.Embedded(), self.Receiver(), collectors.BaselineMetrics), self.ResidentMemory, self.MemoryLimit, self.CPU, self.StartTime)
+	defs := append(slices.Concat(self.Defs(), []*metric.Def{collectors.IncidentCause, self.CauseSearches}, self.Embedded(), self.Receiver(), collectors.BaselineMetrics), self.ResidentMemory, self.MemoryLimit, self.CPU, self.StartTime)
 	for _, m := range collectors.Catalog() {
 		defs = append(defs, m.Defs...)
 	}

@@ -13,17 +13,17 @@ import (
 // Subject holds the label values of a series of a gauge such as [collectors.IncidentStart].
 type Subject struct{ Bot, Channel, KPI, Tool, Segment, Outcome, Evaluator, Direction string }
 
-// kpiTitles has the words for the values of the label kpi, or of the label outcome if a series has it.
-var kpiTitles = map[string]string{
-	"handover": "Handover rate", "fallback": "Fallback rate", "abandonment": "Abandonment rate", "negative_feedback": "Negative feedback rate",
-	"llm_errors": "LLM error rate", "tool_errors": "Tool error rate", "escalated": "Escalation rate", "abandoned": "Abandonment rate",
-	"csat": "CSAT", "evaluation_score": "Evaluation score",
-	"ratings": "Share of chats with a rating", "acceptances": "Share of accepted handovers",
-	"llm_calls": "Share of responses with an LLM call", "user_messages": "Share of the usual traffic",
+// Title returns the name of the KPI in words, or "" if the KPI is unknown.
+func (s Subject) Title() string {
+	if b := collectors.BaselineNamed(s.KPI); b != nil {
+		for i := range b.Measures {
+			if b.Measures[i].Outcome == s.Outcome {
+				return b.Measures[i].Title
+			}
+		}
+	}
+	return ""
 }
-
-// Title returns the name of the KPI in words.
-func (s Subject) Title() string { return kpiTitles[cmp.Or(s.Outcome, s.KPI)] }
 
 func (s Subject) labels() []string {
 	return []string{s.Bot, s.Channel, s.KPI, s.Tool, s.Segment, s.Outcome, s.Evaluator, s.Direction}

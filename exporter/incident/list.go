@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -137,7 +138,7 @@ func (r *row) withoutChannel() Subject {
 
 // Format returns a value of the incident's KPI as text.
 func (r *row) Format(v float64) string {
-	if r.KPI == "csat" || r.KPI == "evaluation_score" {
+	if b := collectors.BaselineNamed(r.KPI); b != nil && b.Scale != baseline.Rate {
 		return report.FormatValue(collectors.AverageCSAT.Unit, v)
 	}
 	return report.FormatValue(collectors.UnitRatio, v)

@@ -25,7 +25,7 @@ func Write(w io.Writer) error {
 // allModules returns the KPI modules, followed by the baselines and the metrics of the process, the embedded server and the receiver.
 func allModules() []*collectors.Module {
 	return append(collectors.Catalog(), &collectors.Module{Name: "baselines", Title: "Baselines", Defs: collectors.BaselineMetrics},
-		&collectors.Module{Name: "process", Title: "Exporter process", Defs: append(self.Defs(), self.Causes()...)},
+		&collectors.Module{Name: "process", Title: "Exporter process", Defs: append(self.Defs(), collectors.IncidentCause, self.CauseSearches)},
 		&collectors.Module{Name: "embedded", Title: "Embedded NATS server", Defs: self.Embedded()},
 		&collectors.Module{Name: "receiver", Title: "Receiver", Defs: self.Receiver()})
 }

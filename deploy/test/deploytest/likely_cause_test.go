@@ -15,7 +15,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/badmodel"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -49,7 +48,7 @@ func TestNotificationNamesTheCauseWithReplicasAndAMapping(t *testing.T) {
 	received := &notificationLog{}
 	alertmanager := alertmanagerWithWebhook(t, received, "1s")()
 	prometheus := startFastPrometheus(t, alertmanager, first, second)
-	answers := fmt.Sprintf("count(%s{cause=%q})", self.IncidentCause.Name, badmodel.Cause)
+	answers := fmt.Sprintf("count(%s{cause=%q})", collectors.IncidentCause.Name, badmodel.Cause)
 	prometheus.await(answers + " == 4")
 	prometheus.loadRules(asReplicas, "handover")
 	want := slices.Repeat([]string{"firing BotHandoverRateHigh learned to assistant"}, 2)

@@ -111,7 +111,7 @@ func (f *Finder) searchAllDue(ctx context.Context) {
 // Cause returns the likely cause of an open incident.
 func (f *Finder) Cause(s incident.Subject) incident.Cause { return f.queue.cause(s) }
 
-var causeDesc = prometheus.NewDesc(self.IncidentCause.Name, self.IncidentCause.Help, self.IncidentCause.LabelNames(), nil)
+var causeDesc = prometheus.NewDesc(collectors.IncidentCause.Name, collectors.IncidentCause.Help, collectors.IncidentCause.LabelNames(), nil)
 
 // Describe implements [prometheus.Collector].
 func (f *Finder) Describe(out chan<- *prometheus.Desc) {

@@ -17,7 +17,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/why"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
@@ -139,9 +140,9 @@ func TestSearchNamesTheCauseFromASample(t *testing.T) {
 func withOtherKPIs(f *Finder) []incident.Incident {
 	f.readIncidents()
 	batch := []incident.Incident{f.queue.ordered[0].Incident}
-	for subject := range alerts {
-		if other := batch[0]; subject.KPI != other.KPI {
-			other.KPI, other.Direction = subject.KPI, subject.Direction
+	for _, b := range collectors.Baselines {
+		if other := batch[0]; b.FindsCause && b.Name != other.KPI {
+			other.KPI, other.Direction = b.Name, b.Direction(baseline.Worse)
 			batch = append(batch, other)
 		}
 	}
@@ -218,10 +219,16 @@ func TestFailedSearchIsCountedWhileCountingGoesOn(t *testing.T) {
 
 func TestEachDeclaredKPIHasAQuestion(t *testing.T) {
 	var kpis []string
-	for subject, alert := range alerts {
-		_, err := why.Lookup(alert)
-		require.NoError(t, err)
-		kpis = append(kpis, subject.KPI)
+	for _, b := range collectors.Baselines {
+		for _, direction := range collectors.Direction.Values {
+			if alert := alertOf(incident.Subject{KPI: b.Name, Direction: direction}); alert != "" {
+				_, err := why.Lookup(alert)
+				require.NoError(t, err)
+				kpis = append(kpis, b.Name)
+				assert.Equal(t, b == collectors.CSATBaseline, direction == collectors.Down, b.Name)
+			}
+		}
 	}
-	assert.ElementsMatch(t, self.CauseKPI.Values, kpis)
+	assert.ElementsMatch(t, collectors.CauseKPI.Values, kpis)
+	assert.Subset(t, kpis, []string{"handover", "csat", "fallback", "abandonment", "negative_feedback"})
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/why"
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
 	"github.com/bot-exporter/bot-exporter/exporter/input/count"
@@ -32,17 +33,13 @@ var (
 	errTimeLimit = errors.New("the search reached its time limit")
 )
 
-// alerts has the argument of the why command for each KPI. The alerts on tools, models and segments already name their subject.
-var alerts = map[incident.Subject]string{
-	{KPI: "handover", Direction: collectors.Up}:          "BotHandoverRateHigh",
-	{KPI: "csat", Direction: collectors.Down}:            "BotCSATDropped",
-	{KPI: "fallback", Direction: collectors.Up}:          "BotFallbackRateHigh",
-	{KPI: "abandonment", Direction: collectors.Up}:       "BotChatsAbandoned",
-	{KPI: "negative_feedback", Direction: collectors.Up}: "BotNegativeFeedbackHigh",
-}
-
+// alertOf returns the argument of the why command for an incident, or "" if the incident gets no search.
 func alertOf(s incident.Subject) string {
-	return alerts[incident.Subject{KPI: s.KPI, Direction: s.Direction}]
+	b := collectors.BaselineNamed(s.KPI)
+	if b == nil || !b.FindsCause || s.Direction != b.Direction(baseline.Worse) {
+		return ""
+	}
+	return b.Alerts[0]
 }
 
 // answers holds the causes that a search has found.
