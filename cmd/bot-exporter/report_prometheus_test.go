@@ -240,8 +240,11 @@ func TestReportFromPrometheusLeavesOutBotsThatNeverReportHumanAgents(t *testing.
 		script.Add(noon, "partial", "handover.requested", "chat.ended")
 		script.Add(noon, "stopped", "handover.requested", "chat.ended")
 	}
+	late := analysistest.ScriptStart.AddDate(0, 0, 3).Add(13 * time.Hour) // in the middle of the reported day
+	script.Add(late, "late", "handover.requested", "message.operator", "chat.ended")
+	script.Add(late, "late", "handover.requested", "chat.ended")
 	p := backfilledPrometheus(t, testutil.TempFile(t, "events.ndjson", script.String()), "--from=2025-12-02T00:00:00Z")
-	for bot, want := range map[string]string{"": "0.5,0.5", "full": "0.0,0.0", "partial": ",", "stopped": "1.0,1.0"} {
+	for bot, want := range map[string]string{"": "0.5,0.5", "late": "0.5,", "full": "0.0,0.0", "partial": ",", "stopped": "1.0,1.0"} {
 		text, _ := runReport(t, "", "--prometheus.url="+p.URL(), "--from=2025-12-04", "--to=2025-12-04", "--format=csv", "--bot="+bot)
 		require.Contains(t, text, "Handover,Unanswered,ratio,"+want+"\r\n", bot)
 		require.Contains(t, text, "Chats,Fallback rate,ratio,,\r\n", bot)

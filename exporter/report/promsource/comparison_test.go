@@ -69,7 +69,7 @@ func TestPrometheusAndEventsGiveSameReport(t *testing.T) {
 			list = append(list, one)
 		}
 		query, _ := fakeWriter("").Alerts(p.Length(), began)
-		known.alerts[query] = list
+		known.alerts[sampleKey(query, p.To)] = list
 	}
 	for _, is := range []bool{false, true} {
 		known.replicated, known.alignsRanges = is, is
@@ -96,7 +96,7 @@ func TestFilterAppliesToPrometheusAndItsAlerts(t *testing.T) {
 	want, err := report.Make(t.Context(), events(), report.Options{Period: p, Bot: "shop"})
 	require.NoError(t, err)
 	query, _ := fakeWriter("").Alerts(p.Length(), false)
-	server.alerts = map[string]model.Vector{query: {
+	server.alerts = map[string]model.Vector{sampleKey(query, p.To): {
 		sample(900, "alertname", "BotExporterDown"), sample(600, "alertname", "BotCSATLow", "bot", "bank"),
 		sample(300, "alertname", "BotCSATLow", "bot", "shop"),
 	}}

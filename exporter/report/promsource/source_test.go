@@ -28,7 +28,7 @@ type fakePrometheus struct {
 	scraped      []timetext.TimeRange    // times during which the exporter was scraped
 	replicated   bool                    // simulates two exporter replicas, so only queries that merge replicas have results
 	alignsRanges bool                    // range queries are aligned to multiples of the step
-	alerts       map[string]model.Vector
+	alerts       map[string]model.Vector // keyed like numbers
 	warnings     v1.Warnings
 	err          error
 	jobs         model.LabelValues
@@ -55,8 +55,8 @@ func (w fakeWriter) Report(k collectors.KPI, length time.Duration, users string,
 func (w fakeWriter) KPIsExposed(before time.Duration) (string, error) {
 	return "counted " + before.String(), nil
 }
-func (w fakeWriter) BotsWith(evidence collectors.Count, _ time.Duration) (string, error) {
-	return fmt.Sprint("senders ", evidence), nil
+func (w fakeWriter) BotsWith(evidence collectors.Count, before time.Duration) (string, error) {
+	return fmt.Sprint("senders ", evidence, before), nil
 }
 func (w fakeWriter) Targets() (string, error) { return "targets", nil }
 func (w fakeWriter) Alerts(length time.Duration, began bool) (string, error) {
@@ -96,9 +96,10 @@ func knownCells(result *report.Result) map[cell]float64 {
 // Prometheus queries.
 func (s *fakePrometheus) record(q *report.Query, a *report.Result) {
 	for signal, bots := range a.Senders {
-		query, _ := fakeWriter("").BotsWith(signal.Evidence, 0)
+		query, _ := fakeWriter("").BotsWith(signal.Evidence, q.Period.Length())
+		id := sampleKey(query, q.Period.To) // The previous period has no answer, as if the bots had just started.
 		for bot := range bots {
-			s.numbers[query] = append(s.numbers[query], sample(1, "bot", bot))
+			s.numbers[id] = append(s.numbers[id], sample(1, "bot", bot))
 		}
 	}
 	for c, v := range knownCells(a) {
@@ -122,25 +123,30 @@ func (s *fakePrometheus) record(q *report.Query, a *report.Result) {
 	}
 }
 
+func (s *fakePrometheus) isScraped(t time.Time, within time.Duration) bool {
+	return slices.ContainsFunc(s.scraped, func(known timetext.TimeRange) bool { return !t.Before(known.From) && t.Before(known.To.Add(within)) })
+}
+
+// evaluate answers a query. Except for a constant, every answer depends on the time.
 func (s *fakePrometheus) evaluate(query string, t time.Time) model.Vector {
 	if text, ok := strings.CutPrefix(query, "counted "); ok {
 		before, _ := time.ParseDuration(text)
-		for _, known := range s.scraped {
-			if !t.Before(known.From) && t.Before(known.To.Add(before)) {
-				return model.Vector{sample(1)}
-			}
+		if s.isScraped(t, before) {
+			return model.Vector{sample(1)}
 		}
 		return nil
 	}
 	switch {
-	case query == "targets" && s.replicated:
+	case query == "targets" && s.replicated && s.isScraped(t, 0):
 		return model.Vector{sample(1, "instance", "a"), sample(1, "instance", "b")}
 	case strings.HasPrefix(query, "senders "):
-		return s.numbers[query]
+		return s.numbers[sampleKey(query, t)]
 	case query == "vector(0)":
 		return model.Vector{sample(0)}
-	case s.alerts[query] != nil:
-		return s.alerts[query]
+	case query == "vector(1)":
+		return model.Vector{sample(1)}
+	case s.alerts[sampleKey(query, t)] != nil:
+		return s.alerts[sampleKey(query, t)]
 	}
 	by, query, _ := strings.Cut(query, " ")
 	if s.replicated != (by == "merged") {

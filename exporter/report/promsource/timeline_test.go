@@ -77,9 +77,9 @@ func TestTimelineOfALongPeriodHasLongerStepsAndSeveralQueries(t *testing.T) {
 	for days, minutes := range map[float64]time.Duration{8: 5, 9: 10, 365: 215} {
 		assert.Equal(t, minutes*time.Minute, timelineStep(decemberRange(0, days)))
 	}
-	p := Source{API: &fakePrometheus{alerts: map[string]model.Vector{"always": {sample(1)}}}}
+	p := Source{API: &fakePrometheus{}}
 	for _, days := range []float64{32, 70} {
-		found, err := p.positiveSpans(t.Context(), "always", decemberRange(0, days), 24*time.Hour)
+		found, err := p.positiveSpans(t.Context(), "vector(1)", decemberRange(0, days), 24*time.Hour)
 		require.NoError(t, err)
 		assert.Equal(t, []timetext.TimeRange{decemberRange(0, days)}, found[report.AlertID{}])
 	}
