@@ -240,7 +240,7 @@ func (r *reader) readBatch(ctx context.Context) error {
 }
 
 // readUntil reads up to sequence number seq, and reopens the source after errors. It fails the test
-// on a timeout or a *stream.Mismatch error.
+// on a timeout, a *stream.Mismatch error, or an error that keeps repeating.
 func (r *reader) readUntil(seq uint64) {
 	r.t.Helper()
 	ctx, cancel := context.WithTimeout(r.t.Context(), testTimeout)
@@ -248,8 +248,12 @@ func (r *reader) readUntil(seq uint64) {
 	require.NoError(r.t, r.follow(ctx, seq), "stopped at %d of %d", r.at.Seq, seq)
 }
 
+// maxRepeats is how often follow retries after the same error without reading a message. There is no limit while NATS is unavailable.
+const maxRepeats = 500
+
 func (r *reader) follow(ctx context.Context, seq uint64) error {
 	var mismatch *stream.Mismatch
+	repeats := map[string]int{} // by position and error
 	for open := r.source.pull != nil; r.at.Seq < seq; {
 		var err error
 		if !open {
@@ -258,10 +262,20 @@ func (r *reader) follow(ctx context.Context, seq uint64) error {
 			err = r.readBatch(ctx)
 		}
 		switch {
-		case errors.As(err, &mismatch), ctx.Err() != nil:
+		case errors.As(err, &mismatch):
+			return err
+		case ctx.Err() != nil:
+			if err != nil && len(r.errs) > 0 {
+				return fmt.Errorf("%w; the previous error was: %s", err, r.errs[len(r.errs)-1].Error())
+			}
 			return err
 		case err != nil:
 			r.errs = append(r.errs, err)
+			key := fmt.Sprint(r.at.Seq, err)
+			repeats[key]++
+			if repeats[key] == maxRepeats && !IsUnavailable(err) {
+				return fmt.Errorf("gave up after %d attempts: %w", maxRepeats, err)
+			}
 			open = false
 			pause(ctx, 20*time.Millisecond)
 		default:
