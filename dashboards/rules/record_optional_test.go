@@ -111,9 +111,18 @@ func TestDocumentedSedCommandsRemoveOnlyTheOptionalRules(t *testing.T) {
 	run(commands[0][1], &forOperator)
 	run(commands[1][1], &forAmazon)
 
-	want := manifestGroups(t, "optional_recording_rules: false")
-	assert.Equal(t, want, forOperator.Spec.Groups)
-	assert.Equal(t, want, forAmazon.Groups)
+	asYAML := func(groups []group) string {
+		text, err := yaml.Marshal(groups)
+		require.NoError(t, err)
+		return string(text)
+	}
+	want := asYAML(manifestGroups(t, "optional_recording_rules: false"))
+	for i, groups := range [][]group{forOperator.Spec.Groups, forAmazon.Groups} {
+		if got := asYAML(groups); got != want {
+			t.Errorf("sed '%s' does not leave exactly the required rules of %s. If you changed a rule, run make generate.\n%s",
+				commands[i][1], operatorFile, golden.Diff(want, got))
+		}
+	}
 }
 
 // recordedName matches the name of a recorded series, such as job:bot_exporter_ready:min.
