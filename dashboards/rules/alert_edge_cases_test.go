@@ -266,7 +266,7 @@ func TestAlertsFireAndResolveInEdgeCases(t *testing.T) {
 	for _, a := range alerts {
 		rules[a.Name] = append(rules[a.Name], a)
 	}
-	for _, f := range testutil.Sample(20, firingCases) {
+	for _, f := range slices.Concat(testutil.Sample(20, firingCases), thresholdCases) {
 		name, severity, _ := strings.Cut(f.alert, " ")
 		t.Run(f.alert, func(t *testing.T) {
 			every, past := parseDuration(t, f.interval), f.history(t)
@@ -343,7 +343,8 @@ func (f firingCase) history(t *testing.T) (h history) {
 		if !strings.Contains(labels, "instance=") {
 			all = append(all, `instance="i"`)
 		}
-		if strings.HasPrefix(name, "bot_") && !strings.HasPrefix(name, "bot_exporter_") && !strings.HasPrefix(name, "bot_events_") {
+		isPerBot := strings.HasPrefix(name, "bot_") && !strings.HasPrefix(name, "bot_exporter_") && !strings.HasPrefix(name, "bot_events_")
+		if isPerBot || name == "ALERTS" {
 			all = append(all, `bot="b",channel="c & d"`)
 		}
 		h.Load(t, parseDuration(t, f.interval), fmt.Sprintf("%s{%s} %s", name, strings.Join(all, ","), values))

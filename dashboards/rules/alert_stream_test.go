@@ -40,10 +40,42 @@ func TestSettingsApplyToMessagesOfUnknownType(t *testing.T) {
 		{10, 0.2, "min_count: 20", ""},
 		{10, 0.2, "windows: [10m]", ""},
 		{10, 0.2, "severity: critical", ""},
+		// By default, one message is tolerated for 1,000 valid events. Another threshold is a share of all messages.
+		{2500, 2.3, "", ""},
+		{2500, 2.7, "", "warning"},
+		{2500, 5, "above: 0.11", ""},
+		{2500, 5, "above: 0.09, severity: critical", ""},
+		{81, 19, "above: 0.2", ""},
+		{79, 21, "above: 0.2", "warning"},
+		{952, 48, "above: 0.05, severity: critical", ""},
+		{948, 52, "above: 0.05, severity: critical", "critical"},
+		// Rare messages must add up to 10 in 12 hours, and exceed the same share. Any less sensitive setting ignores them.
+		{10, 0.065, "", ""},
+		{10, 0.075, "", "warning"},
+		{100, 0.09, "", ""},
+		{100, 0.11, "", "warning"},
+		{10, 0.2, "above: 0.11", ""},
+		{10, 0.2, "min_count: 11", ""},
 	} {
 		h := unknownMessages(t, c.valid, fmt.Sprintf("0+%vx600", c.rejected))
 		rules := rulesNamed(t, rejectedAlert, forAllBots(rejectedAlert, c.settings))
 		assert.Equal(t, c.want, h.notifications(t, rules, 13*hour, 14*hour, 5*minute), c)
+	}
+}
+
+func TestRareRejectionsAddUpTwoMessagesOfEachQuietWindow(t *testing.T) {
+	rules := rulesNamed(t, rejectedAlert, "{}")
+	for _, c := range []struct {
+		windows, perWindow int
+		want               string
+	}{
+		{4, 9, ""},
+		{5, 9, "warning"},
+		{5, 11, ""}, // a burst, whose alert has ended by now
+	} {
+		const samplesPerWindow = 6
+		rejected := fmt.Sprintf("0x119 0+%vx%d %dx60", float64(c.perWindow)/samplesPerWindow, c.windows*samplesPerWindow, c.windows*c.perWindow)
+		assert.Equal(t, c.want, unknownMessages(t, 10, rejected).notifications(t, rules, 13*hour, 14*hour, 5*minute), c)
 	}
 }
 

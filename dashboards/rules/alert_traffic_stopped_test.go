@@ -70,7 +70,10 @@ func TestTrickleFollowsTheSettingsForSmallBots(t *testing.T) {
 	const labels = `{kpi="user_messages",direction="down"} `
 	h := firingCase{interval: "5m", series: "bot_baseline_deviation" + labels + "0x11 2x250; " +
 		"bot_incident_expected" + labels + "0x11 300+5x71 660+0.5x178"}.history(t)
-	for settings, hours := range map[string]float64{"": 1.25, "small_above: 50": 2.25, "small_above: 200": 0, "small_window: 12h": 13} {
+	for settings, hours := range map[string]float64{
+		"": 1.25, "small_window: 210m": 4.5, "small_window: 12h": 13,
+		"small_above: 16": 2.25, "small_above: 50": 2.25, "small_above: 65": 0, "small_above: 200": 0,
+	} {
 		loaded := rulesNamed(t, "BotTrafficStopped", "alerts: {BotTrafficStopped: {"+settings+"}}")
 		alerts := h.evaluate(t, loaded, 0, 20*time.Hour, 5*time.Minute)
 		if hours == 0 {
@@ -81,6 +84,19 @@ func TestTrickleFollowsTheSettingsForSmallBots(t *testing.T) {
 		assert.InDelta(t, hours, alerts[0].From.Sub(afterEpoch(0)).Hours(), 0.1, settings)
 		assert.NotContains(t, h.notifications(t, loaded, 0, 20*hour, 5*minute), "resolved", settings)
 	}
+}
+
+func TestTrickleOutlastsThreeDaysWithLittleUsualTraffic(t *testing.T) {
+	// The bot usually gets 60 messages an hour until hour 6, and then 6.
+	const labels = `{kpi="user_messages",direction="down"} `
+	h := firingCase{interval: "1h", series: "bot_baseline_deviation" + labels + "2x90; " +
+		"bot_incident_expected" + labels + "60+60x6 426+6x90"}.history(t)
+	loaded := rulesNamed(t, "BotTrafficStopped", "alerts: {BotTrafficStopped: {small_above: 50}}")
+
+	alerts := h.evaluate(t, loaded, 72*time.Hour, 84*time.Hour, time.Hour)
+
+	require.Len(t, alerts, 1)
+	assert.InDelta(t, 6+3*24, alerts[0].Until.Sub(afterEpoch(0)).Hours(), 3)
 }
 
 func TestTrafficStoppedNeedsAnExporterThatIsUpToDate(t *testing.T) {
