@@ -25,58 +25,70 @@ func TestCauseExplainsOnlyTheChatsThatCloseADelayLater(t *testing.T) {
 		"late cause, next day": {lateCause, 24, 27, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			k := sampleKPIs["rate"]
-			var m Monitor
-			first := k.trained(&m, Spec{Name: "cause"})
-			effect := k.trained(&m, c.spec)
-			effect.Delay = 24 * time.Hour
-			sum := map[bool]uint32{true: k.bad, false: k.usual}
-			for hour := range c.until {
-				observe(first, learned+hour, learned+hour+1, sum[hour < 3])
-				observe(effect, learned+hour, learned+hour+1, sum[hour >= c.from])
-			}
-			status := effect.Status(0, atHour(learned+c.until))
-			assert.Equal(t, c.alerts, status.Deviation >= 1, "alerts")
-			assert.Equal(t, !c.alerts, status.Explained >= 1, "is explained")
+			forEachHistory(t, func(t *testing.T, history int) {
+				k := sampleKPIs["rate"]
+				var m Monitor
+				first := k.trainedFor(history, &m, Spec{Name: "cause"})
+				effect := k.trainedFor(history, &m, c.spec)
+				effect.Delay = 24 * time.Hour
+				sum := map[bool]uint32{true: k.bad, false: k.usual}
+				for hour := range c.until {
+					observe(first, learned+hour, learned+hour+1, sum[hour < 3])
+					observe(effect, learned+hour, learned+hour+1, sum[hour >= c.from])
+				}
+				status := effect.Status(0, atHour(learned+c.until))
+				assert.Equal(t, c.alerts, status.Deviation >= 1, "alerts")
+				assert.Equal(t, !c.alerts, status.Explained >= 1, "is explained")
+			})
 		})
 	}
 }
 
 func TestRecentRateLeavesOutAnIncidentThatIsOver(t *testing.T) {
-	s := sampleKPIs["rate"].trained(new(Monitor), Spec{})
-	observe(s, learned, learned+48, 20)
-	require.True(t, s.HasOpenIncident())
-	hour := learned + 48
-	for ; s.HasOpenIncident(); hour++ {
-		observe(s, hour, hour+1, 10)
-	}
-	assert.InDelta(t, 0.1, s.Recent(atHour(hour)), 1e-9)
+	forEachHistory(t, func(t *testing.T, history int) {
+		s := sampleKPIs["rate"].trainedFor(history, new(Monitor), Spec{})
+		bad := uint32(20)
+		if history < hoursPerWeek { // a new subject tolerates more
+			bad = 30
+		}
+		observe(s, learned, learned+48, bad)
+		require.True(t, s.HasOpenIncident())
+		hour := learned + 48
+		for ; s.HasOpenIncident(); hour++ {
+			observe(s, hour, hour+1, 10)
+		}
+		assert.InDelta(t, 0.1, s.Recent(atHour(hour)), 1e-9)
+	})
 }
 
 func TestThresholdAppliesAfterAnotherChannelsFixOnlyIfItIsStillExceeded(t *testing.T) {
-	for sum, applies := range map[uint32]bool{1: false, 6: true} {
-		k := sampleKPIs["rate"]
-		var m Monitor
-		web := k.trained(&m, Spec{Threshold: Threshold{Value: 0.4, Window: 24 * time.Hour}})
-		app := m.Add(web.spec, "shop", "app")
-		observe(web, learned, learned+3, k.bad)
-		observe(web, learned+3, learned+8, k.usual)
-		app.Learn(atHour(learned+7), 10, sum)
+	forEachHistory(t, func(t *testing.T, history int) {
+		for sum, applies := range map[uint32]bool{1: false, 6: true} {
+			k := sampleKPIs["rate"]
+			var m Monitor
+			web := k.trainedFor(history, &m, Spec{Threshold: Threshold{Value: 0.4, Window: 24 * time.Hour}})
+			app := m.Add(web.spec, "shop", "app")
+			observe(web, learned, learned+3, k.bad)
+			observe(web, learned+3, learned+8, k.usual)
+			app.Learn(atHour(learned+7), 10, sum)
 
-		assert.Equal(t, applies, app.ThresholdApplies(atHour(learned+8)), "%d of 10 failed", sum)
-		assert.True(t, app.ThresholdApplies(atHour(learned+32)), "a day later")
-	}
+			assert.Equal(t, applies, app.ThresholdApplies(atHour(learned+8)), "%d of 10 failed", sum)
+			assert.True(t, app.ThresholdApplies(atHour(learned+32)), "a day later")
+		}
+	})
 }
 
 func TestThresholdOfMissingEventsIsSuspendedOnlyByAFullReturn(t *testing.T) {
-	for sum, applies := range map[uint32]bool{0: true, 10: true, 30: false} {
-		spec := Spec{Tests: []Test{Collapse}, Presence: true, Threshold: Threshold{Window: 24 * time.Hour}}
-		s := sampleKPI{scale: Rate, usual: 30}.trained(new(Monitor), spec)
-		observe(s, learned, learned+6, 0)
-		require.True(t, s.HasOpenIncident())
-		observe(s, learned+6, learned+16, sum)
+	forEachHistory(t, func(t *testing.T, history int) {
+		for sum, applies := range map[uint32]bool{0: true, 10: true, 30: false} {
+			spec := Spec{Tests: []Test{Collapse}, Presence: true, Threshold: Threshold{Window: 24 * time.Hour}}
+			s := sampleKPI{scale: Rate, usual: 30}.trainedFor(history, new(Monitor), spec)
+			observe(s, learned, learned+6, 0)
+			require.True(t, s.HasOpenIncident())
+			observe(s, learned+6, learned+16, sum)
 
-		assert.Equal(t, applies, s.ThresholdApplies(atHour(learned+16)), "%d of the usual 30 events", sum)
-		assert.True(t, s.ThresholdApplies(atHour(learned+40)), "a day later")
-	}
+			assert.Equal(t, applies, s.ThresholdApplies(atHour(learned+16)), "%d of the usual 30 events", sum)
+			assert.True(t, s.ThresholdApplies(atHour(learned+40)), "a day later")
+		}
+	})
 }

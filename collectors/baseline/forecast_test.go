@@ -173,17 +173,31 @@ func TestEventsAreExpectedAWeekAfterASingleGap(t *testing.T) {
 		"oc": true, "ooc": true, "oooc": true, "cooc": true, "ococ": true,
 		"c": false, "cc": false, "oocc": false, "ccoc": false, "coco": false,
 	} {
-		const weekday = 5
-		p := &Profile{spec: &Spec{Scale: Rate, Presence: true, Staffed: true}}
-		for hour := range len(weeks)*hoursPerWeek + weekday*hoursPerDay {
-			accepted := uint32(18)
-			if hour/hoursPerDay%daysPerWeek == weekday && weeks[hour/hoursPerWeek] == 'c' {
-				accepted = 0
-			}
-			p.Learn(atHour(hour), 20, accepted)
-		}
-		p.Learn(atHour(int(p.hour)+12), 1, 0)
-		u, _ := p.usual()
+		u := usualAfterWeeks(weeks, Spec{Scale: Rate, Presence: true, Staffed: true})
 		assert.Equal(t, want, u.floor > 0.5, "the floor after %s is %v", weeks, u.floor)
 	}
+}
+
+func TestAcceptancesAreExpectedAfterTwoHolidaysOnOneWeekday(t *testing.T) {
+	// It takes two earlier weeks to outweigh the holidays.
+	for weeks, want := range map[string]bool{"oocc": true, "occ": false, "cc": false, "occc": false} {
+		u := usualAfterWeeks(weeks, Spec{Scale: Rate, Presence: true, Staffed: true, Queue: true})
+		assert.Equal(t, want, u.floor > 0.5, "the floor after %s is %v", weeks, u.floor)
+	}
+}
+
+// usualAfterWeeks returns the usual value of a help desk that was open (o) or closed (c) on today's weekday in each earlier week.
+func usualAfterWeeks(weeks string, spec Spec) *usual {
+	const weekday = 5
+	p := &Profile{spec: &spec}
+	for hour := range len(weeks)*hoursPerWeek + weekday*hoursPerDay {
+		accepted := uint32(18)
+		if hour/hoursPerDay%daysPerWeek == weekday && weeks[hour/hoursPerWeek] == 'c' {
+			accepted = 0
+		}
+		p.Learn(atHour(hour), 20, accepted)
+	}
+	p.Learn(atHour(int(p.hour)+12), 1, 0)
+	u, _ := p.usual()
+	return u
 }

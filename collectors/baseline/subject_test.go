@@ -26,14 +26,23 @@ const learned = 2 * hoursPerWeek
 
 const oneMinute = int64(time.Minute)
 
+// forEachHistory runs a test with the hours of a full history, and of a history that lacks last week.
+func forEachHistory(t *testing.T, test func(t *testing.T, history int)) {
+	t.Run("two weeks", func(t *testing.T) { test(t, learned) })
+	t.Run("two days", func(t *testing.T) { test(t, 2*hoursPerDay) })
+}
+
 // trained returns a subject that has had 100 usual observations at the start of each hour.
-func (k sampleKPI) trained(m *Monitor, spec Spec) *Subject {
+func (k sampleKPI) trained(m *Monitor, spec Spec) *Subject { return k.trainedFor(learned, m, spec) }
+
+// trainedFor is like trained, but the subject has learned only for the given number of hours before the hour learned.
+func (k sampleKPI) trainedFor(history int, m *Monitor, spec Spec) *Subject {
 	spec.Scale = k.scale
 	if spec.Tests == nil {
 		spec.Tests = []Test{Worse}
 	}
 	s := m.Add(&spec, "shop", "web")
-	for hour := range learned {
+	for hour := learned - history; hour < learned; hour++ {
 		s.Learn(atHour(hour), 100, k.usual)
 	}
 	return s
