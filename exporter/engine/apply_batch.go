@@ -23,10 +23,10 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 			continue
 		}
 		e.switchSettingsBefore(m)
-		if e.reopening {
+		if e.reopening { // The new settings read other messages, so the rest of the batch is fetched again.
 			return
 		}
-		e.passGapBefore(m.Seq)
+		e.noteGapBefore(m.Seq)
 		e.applyMessage(m, e.decodeNext(b, i))
 	}
 	e.recordProgress(b.Batch)
@@ -38,7 +38,8 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 	e.metrics.batchDuration.Observe(time.Since(start).Seconds())
 }
 
-// switchSettingsBefore replaces the checkpoint's settings or mapping if no scrape has included the message.
+// switchSettingsBefore switches from the checkpoint's settings to the configured ones, unless a scrape has included the message.
+// Counting such a message with other settings could lower a counter.
 func (e *Engine) switchSettingsBefore(m *stream.Message) {
 	e.stopWaitingForIgnored(m.Seq - 1)
 	if !e.hasReplayed(m.Seq - 1) {
@@ -52,8 +53,8 @@ func (e *Engine) switchSettingsBefore(m *stream.Message) {
 	}
 }
 
-// passGapBefore accounts for any messages that are missing between the position and the given sequence number.
-func (e *Engine) passGapBefore(seq uint64) {
+// noteGapBefore accounts for any messages that are missing between the position and the given sequence number.
+func (e *Engine) noteGapBefore(seq uint64) {
 	if seq > e.digests.next { // the next state digest was due in the gap
 		e.digests.compute(seq-1, e.set, e.status.CaughtUp)
 	}
@@ -75,7 +76,7 @@ func (e *Engine) applyMessage(m *stream.Message, decoded *decodedMessage) {
 	e.position.Applied = decoded.applied
 	e.position.Count = e.applied.count + 1
 	e.applied.add(e.position.Applied)
-	if m.Seq <= e.gate.scrapedSeq {
+	if m.Seq <= e.gate.scrapedSeq { // The replay reveals the stream time of the last scrape before the restart.
 		e.status.LastScrapeTime = e.set.Clock()
 	}
 	if m.Seq == e.digests.next {

@@ -193,7 +193,7 @@ func (e *Engine) streamOpened(info stream.Info, stop context.CancelCauseFunc) {
 		e.checkpointer.trigger() // a recount could not be saved before its stream was known
 	}
 	e.gate.streamOpened(e.position, len(info.Subjects) > 0)
-	if e.gate.hasRequirement() && !s.CaughtUp {
+	if e.gate.followsScrape() && !s.CaughtUp {
 		s.LastScrapeTime = e.set.Clock() // applyBatch advances LastScrapeTime as it replays messages up to the last scrape
 	}
 	s.stream = info

@@ -173,7 +173,7 @@ func (e *Engine) snapshotCheckpoint(since *counterSnapshot) (*Checkpoint, *count
 	defer e.mu.Unlock()
 	now := readCounters(e.set)
 	cp := &Checkpoint{
-		Position: e.position, Fingerprint: e.fingerprint, KeyID: e.cfg.KeyID, Gate: e.gate.save(e.position), Lost: e.lost,
+		Position: e.position, Fingerprint: e.fingerprint, KeyID: e.cfg.KeyID, Gate: e.gate.forCheckpoint(e.position), Lost: e.lost,
 		Sections: append(e.set.Sections(), e.recorder.Section()), History: e.applied.list(), days: e.recorder.Finished(),
 	}
 	cp.addNumber(earlyDeletionsSection, e.earlyDeletions)

@@ -10,8 +10,8 @@ import (
 // called the watermark and is usually ahead of the last checkpoint. After a crash, the engine withholds KPIs until it has applied as
 // many messages as that scrape included, no matter where the broker says the stream ends.
 //
-// A parameter named at is the position of the last applied message. Callers must hold the engine's mutex, except for record and
-// watermarkIn.
+// No method blocks. Their parameter "at" is the position of the last applied message. Callers must hold the engine's mutex, except for
+// record and watermarkIn.
 type scrapeGate struct {
 	required   uint64 // the Position.Count that the engine must reach before it serves KPIs
 	scrapedSeq uint64 // sequence number of the watermark when the stream was opened
@@ -27,16 +27,16 @@ type scrapeGate struct {
 // are normally the messages that follow the checkpoint. If the stream has lost them, as many new events must arrive instead.
 func (g *scrapeGate) owed(at stream.Position) uint64 { return max(g.required, at.Count) - at.Count }
 
-// release stops waiting, because the counters are high enough or have been reset on purpose.
+// release drops the requirement, because the counters are high enough or have been reset on purpose.
 func (g *scrapeGate) release() { g.required = 0 }
 
-// save returns the value of Checkpoint.Gate.
-func (g *scrapeGate) save(at stream.Position) uint64 { return at.Seq + g.owed(at) }
+// forCheckpoint returns the value of Checkpoint.Gate, which encodes the owed messages as a sequence number.
+func (g *scrapeGate) forCheckpoint(at stream.Position) uint64 { return at.Seq + g.owed(at) }
 
-// restore waits for the messages that were owed when a checkpoint was written.
+// restore requires the messages that were owed when a checkpoint was written.
 func (g *scrapeGate) restore(cp *Checkpoint) { g.required = cp.Count + max(cp.Gate, cp.Seq) - cp.Seq }
 
-// restoreWatermark also waits for the messages in the last scrape of the previous process.
+// restoreWatermark also requires the messages in the last scrape of the previous process.
 func (g *scrapeGate) restoreWatermark(watermark, at stream.Position, isStateEmpty bool) {
 	switch {
 	case watermark.Stream == "": // there was no scrape, or an administrator deleted the watermark to avoid waiting
@@ -51,7 +51,7 @@ func (g *scrapeGate) restoreWatermark(watermark, at stream.Position, isStateEmpt
 	g.required = max(g.required, g.watermarkIn(at).Count)
 }
 
-// streamOpened waits for the messages in the last scrape if that scrape was in the opened stream.
+// streamOpened requires the messages in the last scrape if that scrape was in the opened stream.
 func (g *scrapeGate) streamOpened(at stream.Position, isFiltered bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -61,7 +61,7 @@ func (g *scrapeGate) streamOpened(at stream.Position, isFiltered bool) {
 		// new watermarks from being stored, and would be mistaken for a valid watermark once the engine reached that epoch.
 		g.watermark = stream.Position{Stream: at.Stream, Created: at.Created, Epoch: at.Epoch}
 	case isFiltered && g.countEstimated:
-		// The estimate includes the messages that the filter excludes, and so does the checkpoint of the same old release. The engine
+		// The estimate includes the messages that the filter excludes. The old release's checkpoint has the same error. The engine
 		// still catches up to the watermark's sequence number.
 		g.watermark.Count = 0
 		g.release()
@@ -70,8 +70,8 @@ func (g *scrapeGate) streamOpened(at stream.Position, isFiltered bool) {
 	g.required = max(g.required, g.watermark.Count)
 }
 
-// hasRequirement reports whether the state must match an earlier checkpoint or scrape, even if it already does.
-func (g *scrapeGate) hasRequirement() bool { return g.required > 0 }
+// followsScrape reports whether the engine is catching up with counters that Prometheus may have scraped.
+func (g *scrapeGate) followsScrape() bool { return g.required > 0 }
 
 // countedNothing is called before the position moves to a message that changed no counter. Such a message cannot make up for a
 // scraped message that the stream has lost, so one more is needed.

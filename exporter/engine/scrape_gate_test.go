@@ -42,7 +42,7 @@ func TestGateWaitsForTheCheckpointAndTheLastScrape(t *testing.T) {
 			g.restoreWatermark(c.watermark, at, c.isEmpty)
 			g.streamOpened(at, c.isFiltered)
 			assert.Equal(t, c.owed, g.owed(at))
-			assert.Equal(t, at.Seq+c.owed, g.save(at))
+			assert.Equal(t, at.Seq+c.owed, g.forCheckpoint(at))
 			assert.Equal(t, c.scrapedSeq, g.scrapedSeq)
 		})
 	}
@@ -73,7 +73,7 @@ func TestGateOwesAsMuchAfterAMoveAndNothingAfterARelease(t *testing.T) {
 	assert.EqualValues(t, 10, g.owed(to))
 	g.release()
 	assert.Zero(t, g.owed(to))
-	assert.False(t, g.hasRequirement())
+	assert.False(t, g.followsScrape())
 }
 
 func TestWatermarkMovesOnlyForwardAndOnlyOncePersisted(t *testing.T) {
