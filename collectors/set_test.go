@@ -235,3 +235,8 @@ func TestCallbacksSeeEveryMessageEvenIfNoKPIIsCounted(t *testing.T) {
 }
 
 var sharedCatalog = sync.OnceValue(Catalog)
+
+func TestStrayEventIsIgnored(t *testing.T) {
+	stray := event.Event{Kind: event.MessageOperator, Bot: "b", Channel: "web", Chat: "c", Stray: true}
+	require.Equal(t, Ignored, New(Defaults()).Apply(1e18, &stray, nil))
+}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"testing"
@@ -313,4 +314,12 @@ func TestLegacyWatermarkDoesNotBlockFilteredStream(t *testing.T) {
 		require.Equal(t, before, r.value(collectors.Events))
 		require.NoError(t, r.close())
 	}
+}
+
+func TestMappingIsNotSwitchedWhileMessagesOfAnUnknownScrapeAreOwed(t *testing.T) {
+	t.Parallel()
+	e, err := New(mappedConfig(t, chatMapping), &memoryStore{}, slog.New(slog.DiscardHandler))
+	require.NoError(t, err)
+	e.gate.restore(&Checkpoint{Gate: 5})
+	require.False(t, e.hasReplayed(3))
 }

@@ -30,3 +30,10 @@ func TestReleaseTimesComeFromFinishedDaysAndTheOpenDay(t *testing.T) {
 	}
 	assert.Equal(t, []int64{at(-60), at(-1), at(60)}, got, "the events just before and after midnight are one release")
 }
+
+func TestReleasesAreSeparateFromTheGapOn(t *testing.T) {
+	for gap, want := range map[time.Duration]int{ReleaseGap - 1: 1, ReleaseGap: 2} {
+		list := []Release{{"shop", 1}, {"shop", 1 + int64(gap)}}
+		assert.Len(t, ReleaseTimes(nil, list, "shop", Range{0, int64(time.Hour)}), want, gap)
+	}
+}

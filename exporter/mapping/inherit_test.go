@@ -285,6 +285,16 @@ func TestChatsThatAreOpenAtAnUpgradeCanBeInherited(t *testing.T) {
 	assert.Equal(t, "bank sms", c.say("48h message.user chat=2"))
 }
 
+func TestChatThatIsOpenAtAnUpgradeIsRememberedFromItsEnd(t *testing.T) {
+	cfg := collectors.Defaults()
+	c := newCounter(t, cfg)
+	c.say("0s chat.started bot=bank channel=sms user=u chat=1")
+	c.restart(session.OriginsSection)
+	c.say("0s custom chat=1")
+	late := cfg.Session.OperatorTimeout + cfg.Session.FeedbackWindow + time.Minute
+	assert.Equal(t, "bank sms", c.say(late.String()+" message.user chat=1"))
+}
+
 func TestErasedUserIsNotInherited(t *testing.T) {
 	for _, user := range []string{"ada@example.com", strings.Repeat("long", 40)} {
 		c := newCounter(t, collectors.Defaults())

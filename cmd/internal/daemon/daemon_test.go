@@ -202,6 +202,7 @@ func TestSettingsReachTheRunningComponents(t *testing.T) {
 	assert.Equal(t, []time.Duration{2 * oneDay}, d.pageOptions.Windows)
 	assert.Equal(t, []string{"--nats.url=" + natsURL, "--nats.stream=EVENTS", "--nats.subjects='a.events.>'"}, d.pageOptions.ConnectionFlags)
 	assert.NotNil(t, d.pageOptions.Storage)
+	assert.Equal(t, d.pageOptions.Receiver, d.webOptions.Receiver)
 	assert.Same(t, d.log.Logger, d.webOptions.Log)
 	assert.Same(t, d.log.Logger, d.source.Logger)
 	assert.NotNil(t, d.source.Report)

@@ -31,6 +31,8 @@ func TestLimitsOfAnExternalStreamOnlyCauseAdvice(t *testing.T) {
 	retention, err := jetstream.LookUpRetention(t.Context(), s.nc, jetstream.API{}, "EVENTS")
 	require.NoError(t, err)
 	assert.Regexp(t, "--max-bytes=-1$", maxBytesLimit("EVENTS", 0).advice(retention))
+	assert.True(t, maxBytesLimit("EVENTS", 1).keepsLess(retention), "any limit keeps less than none")
+	assert.False(t, maxBytesLimit("EVENTS", 0).keepsLess(retention))
 
 	warnings := func(ctx context.Context, flag string) []string {
 		d := parseDaemon(t, flag, "--nats.create-max-bytes=0", "--nats.create-max-age=60d")

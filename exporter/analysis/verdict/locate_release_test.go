@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"math"
 	"strings"
 	"testing"
 
@@ -67,4 +68,12 @@ func TestSampleIsExtendedForARareBot(t *testing.T) {
 	in := analysistest.StreamInput(analysistest.Serve(t, events), 300)
 	_, _, err := JudgeRelease(t.Context(), in, Options{Bot: "rare", From: december(3, 10, 0)})
 	require.NotErrorIs(t, err, chats.ErrNoMatch, "verdict must find the bot outside the compared hours")
+}
+
+func TestCanaryIsComparedWithTheOldRelease(t *testing.T) {
+	in := analysistest.StreamInput(analysistest.Serve(t, analysistest.ReleaseEvents()), math.MaxUint64)
+	r, _, err := JudgeRelease(t.Context(), in, Options{Old: "/v1", New: "/v2"})
+	require.NoError(t, err)
+	require.Positive(t, r.Old)
+	require.Positive(t, r.New)
 }

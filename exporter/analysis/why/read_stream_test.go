@@ -1,6 +1,9 @@
 package why
 
 import (
+	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -95,4 +98,20 @@ func TestSampleIsExtendedForARareBot(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, isPartial, read.coverage.Partial, "%+v", scope)
 	}
+}
+
+func TestSampleForMissingChatsCoversTheHoursOfTheSilence(t *testing.T) {
+	died := time.Now().Add(-6 * time.Hour)
+	var events strings.Builder
+	for at := died.Add(-96 * time.Hour); at.Before(died); at = at.Add(10 * time.Minute) {
+		events.WriteString(analysistest.TurnLines(at, fmt.Sprint("/v1 shop web c", at.Unix()), "", ""))
+	}
+	question, err := Lookup("BotTrafficStopped")
+	require.NoError(t, err)
+	read, err := readCases(t.Context(), analysistest.StreamInput(analysistest.Serve(t, events.String()), 300), question, Scope{})
+	require.NoError(t, err)
+	require.True(t, read.coverage.Partial)
+	dayAgo := time.Now().Add(-24*time.Hour - 10*time.Minute)
+	includes := func(r timetext.TimeRange) bool { return r.From.Before(dayAgo) && r.To.After(dayAgo) }
+	require.True(t, slices.ContainsFunc(read.coverage.Periods, includes), read.coverage.Periods)
 }

@@ -4,12 +4,14 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 func TestSummaryNamesOnlyWhatIsSafeAndLikely(t *testing.T) {
@@ -161,4 +163,13 @@ func TestNamesAreInertInMarkdown(t *testing.T) {
 	} {
 		assert.Equal(t, want, inertName(name))
 	}
+}
+
+func TestShortFileIsNotCutBeforeItsStart(t *testing.T) {
+	cases, whole := explainExample(t, "BotChatsAbandoned\n0-10 300 ask reply\n8-10 100 ask")
+	require.False(t, whole.Since.IsZero())
+	var found Investigation
+	found.Read.Stored = timetext.TimeRange{From: whole.Since, To: whole.Since.Add(time.Minute)}
+	found.explain(cases, whole.Question, timetext.TimeRange{To: hour("10")}, true)
+	assert.Equal(t, whole.Now, found.Now)
 }

@@ -5,7 +5,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func TestNoCasesErrorGivesTheIdleTime(t *testing.T) {
@@ -33,4 +36,14 @@ func TestNoCasesErrorForAChatLogWorksForAKPIThatNeedsNoSignal(t *testing.T) {
 	require.Nil(t, question.Signal())
 	require.EqualError(t, noCasesError(question, &report.ChatLog{}), "found no chats to analyze; check that the right columns "+
 		"were recognized, or try again later, because a chat is analyzed only after it has been idle for 10 minutes")
+}
+
+func TestContainmentIsUnknownForALogOfOnlyTheDialog(t *testing.T) {
+	const log = "chat,role,time\nc,user,1740823200\nc,bot,1740823201\nd,user,1740823300\n"
+	in := analysistest.OpenFile(t, testutil.TempFile(t, "log.csv", log))
+	question, err := Lookup("Containment rate")
+	require.NoError(t, err)
+	reason, err := explainUnknownResult(in, &Cases{}, &Answer{Question: question})
+	require.NoError(t, err)
+	require.Equal(t, in.DescribeChatLog().Explain(&collectors.Signal{HiddenBy: collectors.OnlyDialog}), reason)
 }

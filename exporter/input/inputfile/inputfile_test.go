@@ -213,3 +213,8 @@ func TestChatLogMayBeLongerThanTheExaminedPrefix(t *testing.T) {
 	content := table + strings.Repeat("2,2026-03-09T11:00:00Z,user,"+strings.Repeat("word ", 200)+"\n", 70)
 	require.Equal(t, 72, openInput(t, strings.NewReader(content)).Log.Summary.Rows)
 }
+
+func TestOnlyADumpIsMerged(t *testing.T) {
+	f := openInput(t, strings.NewReader(oneEvent))
+	require.Same(t, f.unread, f.Content(t.Context()))
+}

@@ -13,7 +13,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 func TestStatusPageListsOpenIncidentsAndLearningBots(t *testing.T) {
@@ -49,6 +51,9 @@ func TestStatusPageListsOpenIncidentsAndLearningBots(t *testing.T) {
 			"Another incident explains this change, so by default it has no alert of its own.",
 		"&lt;i&gt;shop on web: CSAT",
 	}, lines)
+
+	released := Options{Releases: func(string, timetext.TimeRange) []time.Time { return []time.Time{start.Add(-time.Minute)} }}
+	require.Contains(t, run(t, released, list...).page(), report.DescribeReleases(released.Releases("", timetext.TimeRange{}), time.UTC))
 
 	recovery := start.Add(30 * time.Minute)
 	llm.Error = ""

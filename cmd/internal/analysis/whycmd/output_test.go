@@ -166,6 +166,11 @@ func TestWhyPointsToAGapNearTheStartOfTheProblem(t *testing.T) {
 		require.NoError(t, r.writeCoverage(&out))
 		require.Equal(t, want, strings.Contains(out.String(), "may have begun"), since)
 	}
+	r.Coverage.HasFrom = true
+	r.Since = december(3, 8, 0)
+	var out strings.Builder
+	require.NoError(t, r.writeCoverage(&out))
+	require.NotContains(t, out.String(), "may have begun", "the user has said when the problem began")
 }
 
 func TestRecentTimesHaveTheirZone(t *testing.T) {
