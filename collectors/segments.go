@@ -51,7 +51,9 @@ var SegmentBaseline = &Baseline{
 	Per:    []metric.Label{Segment, SegmentChats.Label("outcome")},
 	Alerts: []string{"BotSegmentUnhealthy"}, rank: 8,
 	Measures: []Measure{
-		segmentMeasure(session.Escalated, Measure{Title: "Escalation rate", needs: hasEscalations, shownBy: ChatsOutcome, changesWith: hasHandovers}),
+		segmentMeasure(session.Escalated, Measure{
+			Title: "Escalation rate", needs: hasEscalations, shownBy: ChatsOutcome, changesWith: hasHandovers,
+		}),
 		segmentMeasure(session.Abandoned, Measure{Title: "Abandonment rate", changesWith: hasFallbacks}),
 	},
 }

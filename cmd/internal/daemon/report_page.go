@@ -80,7 +80,8 @@ func (d *daemon) reportConfig(eng *engine.Engine, store engine.Store) (reportpag
 		}
 		return c, nil
 	}
-	h := &historyReports{engine: eng, watcher: d.watcher, dir: cli.CheckpointDir(d.storagePath), stream: d.newStreamReader(eng), log: d.log.Logger}
+	h := &historyReports{engine: eng, watcher: d.watcher, dir: cli.CheckpointDir(d.storagePath), log: d.log.Logger}
+	h.stream = d.newStreamReader(eng)
 	h.fill = newHistoryFill(eng, store, h.stream, h.log)
 	c.Make = h.make
 	c.Why = h.onlyForStoredEvents(c.Why)

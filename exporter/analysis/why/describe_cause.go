@@ -8,6 +8,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 )
 
+// TimeLayout is the format of the times in an answer.
 const TimeLayout = "2006-01-02 15:04 MST"
 
 // DescribeCause returns a heading for a cause, followed by indented lines with its figures.

@@ -41,7 +41,8 @@ func noCasesError(question *Question, log *report.ChatLog) error {
 	}
 	later := ""
 	if idle := question.IdleTimeout(); idle > 0 {
-		later = ", or try again later, because a chat is analyzed only after it has been idle for " + console.Plural(int(idle.Minutes()), "minute")
+		later = ", or try again later, because a chat is analyzed only after it has been idle for " +
+			console.Plural(int(idle.Minutes()), "minute")
 	}
 	return fmt.Errorf("found no %s to analyze; %s%s", question.Cases, remedy, later)
 }

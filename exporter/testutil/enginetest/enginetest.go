@@ -17,9 +17,9 @@ import (
 func Run(tb testing.TB, e *engine.Engine, source *Source) {
 	tb.Helper()
 	last := uint64(len(source.Messages))
-	done := make(chan error, 1)
-	go func() { done <- e.Run(tb.Context(), source) }()
-	tb.Cleanup(func() { <-done })
+	var running sync.WaitGroup
+	running.Go(func() { _ = e.Run(tb.Context(), source) }) // Some tests make the last checkpoint fail.
+	tb.Cleanup(running.Wait)
 	WaitUntilLive(tb, e, last)
 }
 

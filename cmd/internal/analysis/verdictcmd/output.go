@@ -129,7 +129,8 @@ func printChanges(w io.Writer, c *verdict.Comparison) bool {
 		if k.Tolerance > 0 {
 			tolerance = formatDifference(k.Unit, k.Tolerance)
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s%s\t±%s\t%s\t%s\n", console.Printable(k.Name), report.FormatValue(k.Unit, k.Old), report.FormatValue(k.Unit, k.New),
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s%s\t±%s\t%s\t%s\n", console.Printable(k.Name),
+			report.FormatValue(k.Unit, k.Old), report.FormatValue(k.Unit, k.New),
 			sign, formatDifference(k.Unit, math.Abs(k.Difference)), formatDifference(k.Unit, k.Margin), tolerance, result)
 	}
 	fmt.Fprintln(w, describeFurtherChecks(c))
@@ -194,7 +195,8 @@ func printNotes(w io.Writer, r *verdict.Result) {
 	printParagraph(w, adjustmentNotes(r))
 	var shifts, rejected, doubts []string
 	for _, m := range r.Shifts {
-		shifts = append(shifts, fmt.Sprintf("Chats with %s went from %.0f%% to %.0f%% of all chats.", console.Printable(m.Name), 100*m.Old, 100*m.New))
+		shifts = append(shifts, fmt.Sprintf("Chats with %s went from %.0f%% to %.0f%% of all chats.",
+			console.Printable(m.Name), 100*m.Old, 100*m.New))
 	}
 	if len(shifts) > 0 && len(r.BaselineDays) > 0 {
 		shifts = append(shifts, "The old values are adjusted to the new mix of chats, unless that would hide a severe change.")

@@ -214,7 +214,8 @@ func (s *channelStats) describeCounts() string {
 	if s.replacedCSAT > 0 {
 		ratings += fmt.Sprintf(" (and %d that replaced an earlier CSAT rating with the same chat ID)", s.replacedCSAT)
 	}
-	text += fmt.Sprintf("; %s, %s, %s (%d accepted), %s; idle timeout %s", console.Plural(s.users, "user"), console.Plural(s.fallbacks, "fallback"),
+	text += fmt.Sprintf("; %s, %s, %s (%d accepted), %s; idle timeout %s",
+		console.Plural(s.users, "user"), console.Plural(s.fallbacks, "fallback"),
 		console.Plural(s.requests, "handover request"), s.answered, ratings, model.Duration(s.idleTimeout))
 	mayBeMessenger := s.idleTimeout < time.Hour && s.channel != "web"
 	if s.resumed > 0 && mayBeMessenger {
