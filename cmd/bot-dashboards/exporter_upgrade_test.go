@@ -285,6 +285,11 @@ func testUpgrade(t *testing.T, program, released string) (repeat bool) {
 				}
 			}
 			previously := was.results(t, known, last)
+			// The backfill of release 0.1.0 does not start a series at 0, so each series loses its first failure. If no tool or model
+			// then has several failures, the release's empty result does not mean that it lacks the metric.
+			if strings.Contains(released, "8fec5d7") && strings.HasSuffix(expr, " > 1.5") && len(previously) == 0 {
+				return
+			}
 			// The release's gauges stay in Prometheus, so an incident that only the current detector finds does not appear afterward.
 			if gauge := deviationSelector.FindString(expr); gauge != "" && len(previously) == 0 && len(got) == 0 {
 				if len(was.results(t, gauge, last)) > 0 {
