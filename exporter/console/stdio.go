@@ -1,5 +1,5 @@
-// Package console has what the commands and the readers of their input share for talking to a user: the standard streams, a
-// progress bar, and the formatting of counts and shell words.
+// Package console provides the standard streams, a progress bar, and the formatting of counts and shell words. The commands and the
+// readers of their input share them.
 package console
 
 import (

@@ -21,7 +21,7 @@ type Options struct {
 	Tolerances   Tolerances
 }
 
-// readAndJudge is judgeRelease for the events that part selects.
+// readAndJudge is JudgeRelease for the events that part selects.
 func readAndJudge(ctx context.Context, in *input.Events, o Options, part input.ReadOptions) (*Result, input.ReadResult, error) {
 	collector, set := NewCollector(in.Config.KPIs, o.Old, o.New)
 	set.FactsOnly()

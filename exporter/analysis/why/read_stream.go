@@ -21,17 +21,18 @@ const rareShare, enoughShare = 0.01, 0.04
 type Scope struct {
 	Span                  timetext.TimeRange // either end may be zero
 	Bot, Channel, Segment string
-	mayBeEncoded          bool   // see readDecoded
 	MaxEvents             uint64 // 0 chooses the budget automatically
-	limits                count.StreamOptions
-	more                  []*Question // further questions for the same pass
+
+	mayBeEncoded bool // see readDecoded
+	limits       count.StreamOptions
+	more         []*Question // further questions for the same pass
 }
 
 // casesRead is the result of readCases.
 type casesRead struct {
 	input.ReadResult
 	cases    *Cases
-	more     []*Cases        // for readScope.more
+	more     []*Cases        // for Scope.more
 	set      *collectors.Set // has fed the cases
 	coverage Coverage
 }
