@@ -31,6 +31,7 @@ type pastDays struct {
 	random   *rand.Rand
 	messages []embedded.Message
 	users    []string // of each message
+	earlier  int      // the number of days by which all days are moved into the past
 }
 
 func newPastDays(t *testing.T, zone string) *pastDays {
@@ -53,7 +54,7 @@ var today = time.Now() // read once, in case a test runs at midnight
 
 func (p *pastDays) day(n int) time.Time {
 	year, month, day := today.In(p.zone).Date()
-	return time.Date(year, month, day-30+n, 0, 0, 0, 0, p.zone)
+	return time.Date(year, month, day-30+n-p.earlier, 0, 0, 0, 0, p.zone)
 }
 
 // broker starts a NATS server whose stream has the messages before a day. It returns the flag that selects the server,
