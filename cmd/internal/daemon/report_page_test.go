@@ -46,6 +46,7 @@ func TestReplayForAReportIsLimited(t *testing.T) {
 	eng, err := engine.New(config.Defaults(), store, log)
 	require.NoError(t, err)
 
+	observer := watcher.New(eng, log)
 	ctx, stop := context.WithCancel(t.Context())
 	source, err := jetstream.NewSource(nc, jetstream.Options{Stream: "EVENTS"})
 	require.NoError(t, err)
@@ -61,7 +62,7 @@ func TestReplayForAReportIsLimited(t *testing.T) {
 		period, err := report.ParsePeriod(from, "", time.Now().Add(time.Second), time.UTC)
 		require.NoError(t, err)
 		stream := &streamReader{eng, jetstream.Config{Embedded: server}, jetstream.Options{Stream: "EVENTS"}, limit}
-		h := historyReports{eng, watcher.New(eng, log), dir, stream, newHistoryFill(eng, store, stream, log), log}
+		h := historyReports{eng, observer, dir, stream, newHistoryFill(eng, store, stream, log), log}
 		require.NoError(t, h.waitForEvents(t.Context(), func(_, _ uint64) {}))
 		r, err := h.make(t.Context(), report.Options{Period: period}, func(done, _ uint64) { read = done })
 		require.NoError(t, err)
