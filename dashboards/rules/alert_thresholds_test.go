@@ -158,3 +158,12 @@ func TestHolidayMutesAnAlertOnlyUntilItsEffectsAreOver(t *testing.T) {
 		})
 	}
 }
+
+// The silence begins at 21:00 on the holiday, so it has lasted 12 hours by 09:00 on the next morning.
+func TestAlertThatFiredAfterAHolidayIsNotMutedLater(t *testing.T) {
+	const series = `bot_silence_seconds 0x90 0+1800x60; bot_silence_usual_hourly_messages{onset="any"} 100x150; ` + userMessages + "1000x150"
+	h := firingCase{interval: "30m", series: series}.history(t)
+	rules := rulesNamed(t, "BotTrafficStopped", "holidays: [01-02]")
+
+	assert.Equal(t, "warning", h.notifications(t, rules, 46*hour, 64*hour, 30*minute))
+}

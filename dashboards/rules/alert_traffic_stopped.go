@@ -149,5 +149,7 @@ func (t trafficAlert) unlessHoliday(e promql.Expr, w Duration) promql.Expr {
 		return e
 	}
 	sinceHoliday := t.silence().Where(">", morning.seconds()).AndAny(t.sel.onHoliday(morning))
-	return t.sel.unlessHoliday(e, w).Unless(sinceHoliday)
+	// An alert that has fired during the night must not resolve in the morning and fire again at noon.
+	muted := sinceHoliday.Unless(t.sel.wasFiring(t.sel.firing(t.sel.spec.key)), t.sel.perBot()...)
+	return t.sel.unlessHoliday(e, w).Unless(muted)
 }
