@@ -100,6 +100,11 @@ func TestSmoothingMenuHasTheWindowOfEveryLink(t *testing.T) {
 	}
 }
 
+func TestSmoothingMenuOffersWindowsOfSeveralDays(t *testing.T) {
+	menu := new(board).smoothingMenu()
+	assert.Subset(t, strings.Split(*menu.Query.String, ","), []string{"3h", "3d", "7d"})
+}
+
 // Grafana sorts a column by the texts in the query's result.
 func TestAlertListSortsInfoLast(t *testing.T) {
 	var h promtest.History

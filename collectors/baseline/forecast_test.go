@@ -186,6 +186,17 @@ func TestAcceptancesAreExpectedAfterTwoHolidaysOnOneWeekday(t *testing.T) {
 	}
 }
 
+func TestOneOpenWeekProvesARateAfterTwoHolidays(t *testing.T) {
+	var weeks []*lesson
+	for _, accepted := range []float64{18, 0, 0} {
+		week := new(lesson)
+		week.hours[12] = sample{size: 20, failures: accepted}
+		weeks = append(weeks, week)
+	}
+	assert.InDelta(t, 0.9, (&Spec{Presence: true, Queue: true}).provenRate(weeks, 12), 1e-9)
+	assert.Zero(t, (&Spec{Presence: true}).provenRate(weeks, 12), "only a help desk closes on holidays")
+}
+
 // usualAfterWeeks returns the usual value of a help desk that was open (o) or closed (c) on today's weekday in each earlier week.
 func usualAfterWeeks(weeks string, spec Spec) *usual {
 	const weekday = 5

@@ -116,3 +116,14 @@ func TestLastWeeksHolidayDoesNotExcuseAnOutage(t *testing.T) {
 	maps.Copy(accepted, inHours(12, 18, 0))
 	assert.Zero(t, officeDesk(learned, 23, accepted).Recent(atHour(learned+23)), "failed at noon")
 }
+
+func TestDeskThatNeverWorksOnThisWeekdayIsUsuallyClosed(t *testing.T) {
+	accepted := inHours(0, 24, 0)
+	maps.Copy(accepted, inHours(-hoursPerWeek, -hoursPerWeek+24, 0))
+	p := officeDesk(learned, 14, accepted).profile
+	assert.True(t, p.isUsuallyClosed(p.hour), "closed since the morning, as last week")
+
+	maps.Copy(accepted, inHours(8, 12, 18))
+	p = officeDesk(learned, 14, accepted).profile
+	assert.False(t, p.isUsuallyClosed(p.hour), "last week was a holiday")
+}

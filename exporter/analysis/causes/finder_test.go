@@ -173,6 +173,14 @@ func TestOnePassAnswersAllKPIsAsSeparatePassesDo(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(1 << 20))
 	searched, _, _ = f.search(t.Context(), batch)
 	assert.Equal(t, batch[:1], searched, "without enough memory, the KPIs are searched one by one")
+
+	passes, events := 0, f.cfg.Events
+	f.cfg.Events = func() input.Events {
+		passes++
+		return events()
+	}
+	_, _, _ = f.search(t.Context(), batch[:2])
+	assert.Equal(t, 2, passes, "a KPI whose incident began a day earlier needs memory too, so the first KPI is tried alone")
 }
 
 func TestFailedSearchIsCountedWhileCountingGoesOn(t *testing.T) {

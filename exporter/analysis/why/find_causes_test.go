@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/chats"
@@ -102,6 +103,33 @@ func TestPairIsNamedIfNeitherValueExplainsFailures(t *testing.T) {
 	require.Len(t, answer.Causes, 1)
 	require.Equal(t, Share{100, 100}, answer.Causes[0].Share)
 	require.Equal(t, time.Unix(0, cases[old+3].at), answer.Since, "the onset is the first broken case")
+}
+
+func TestPairNeedsEightCasesButFewerFailures(t *testing.T) {
+	values := []chats.DimensionValue{
+		{}, {Dimension: chats.Channel, Name: "web"}, {Dimension: chats.Channel, Name: "sms"},
+		{Dimension: chats.Model, Name: "a"}, {Dimension: chats.Model, Name: "b"},
+	}
+	const old, failures = 8000, 7
+	for matches, isPair := range map[int]bool{minCases - 1: false, minCases: true} {
+		var cases []judgedCase
+		add := func(bad bool, channel, model uint32) {
+			cases = append(cases, newCase(origin{User: uint64(len(cases) + 1)}, len(cases), bad, channel, model))
+		}
+		for i := range old {
+			add(i%999 == 0, uint32(1+i%2), uint32(3+i/2%2))
+		}
+		for i := range 100 {
+			add(false, 1, 3)
+			add(false, 1, 4)
+			add(false, 2, 3)
+			if i < matches {
+				add(i < failures, 2, 4)
+			}
+		}
+		best := newSample(cases, values).bestCandidate(old, keepAll)
+		assert.Equal(t, isPair, len(best.factors) == 2, "%d cases have both attributes", matches)
+	}
 }
 
 func TestPairIsNamedWithoutTheSynonymOfAValue(t *testing.T) {

@@ -199,11 +199,14 @@ func TestCaughtErrorOfTheLastLLMCallFailsTheTurn(t *testing.T) {
 		"the agent also reports the call":     {[]testSpan{agent, llmSpan("agno/9<2", 500, 900, failure), {"agno/3<2", 910, 940, attrMap{}}}, false},
 		"the application then saves the chat": {[]testSpan{ownSpan(1000), ownAgent, failedCall, {"app/3<1", 960, 990, attrMap{}}}, false},
 		"the call after a tool fails":         {[]testSpan{agent, firstCall, {"agno/4<2", 410, 490, tool}, failedCall}, false},
+		"a step that outlasts the call fails": {[]testSpan{agent, firstCall, {"agno/4<2", 20, 500, failure}}, false},
 		"only the title succeeds":             {[]testSpan{agent, failedCall, llmSpan("sdk/3<2", 910, 940, title)}, false},
 
 		"the application apologizes": {[]testSpan{ownSpan(1000, attrMap{"went well": true}), ownAgent, failedCall}, true},
 		"a retry succeeds":           {[]testSpan{agent, failedCall, llmSpan("sdk/3<2", 910, 940)}, true},
 		"the only call is a title":   {[]testSpan{agent, llmSpan("sdk/9<2", 500, 900, failure, title)}, true},
+		"a library answers after a step has failed": {
+			[]testSpan{agent, {"agno/3<2", 20, 800, failure}, {"lib/4<2", 500, 900, attrMap{}}, llmSpan("sdk/9<4", 510, 890)}, true},
 		"a smaller model fails after the reply": {
 			[]testSpan{agent, firstCall, llmSpan("sdk/9<2", 500, 900, failure, attrMap{"gen_ai.request.model": "gpt-4o-mini"})}, true},
 		"embeddings fail after the reply": {
