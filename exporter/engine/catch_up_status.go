@@ -194,7 +194,7 @@ func (e *Engine) streamOpened(info stream.Info, stop context.CancelCauseFunc) {
 	}
 	e.gate.streamOpened(e.position, len(info.Subjects) > 0)
 	if e.gate.followsScrape() && !s.CaughtUp {
-		s.LastScrapeTime = e.set.Clock() // applyBatch advances LastScrapeTime as it replays messages up to the last scrape
+		s.LastScrapeTime = e.set.Clock() // applyMessage advances LastScrapeTime as it replays messages up to the last scrape
 	}
 	s.stream = info
 	s.Mismatch = nil

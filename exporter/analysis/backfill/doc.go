@@ -1,5 +1,5 @@
-// Package backfill reconstructs what /metrics would have shown in the past, and
-// writes it in formats that Prometheus and compatible databases can import. It samples every KPI at regular steps of stream time.
+// Package backfill reconstructs what /metrics would have shown in the past, and writes it in formats that Prometheus and compatible
+// databases can import. It samples every KPI at regular steps of stream time.
 //
 //  1. A Recorder watches a collectors.Set while events are applied, and records the series that changed at each step (recorder.go).
 //  2. It groups consecutive steps into windows (window_values.go) and appends them to a Recording (recording_temp_file.go).

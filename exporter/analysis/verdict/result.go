@@ -1,7 +1,6 @@
-// Package verdict decides whether a release made a bot worse. It compares the chats since the
-// release with the same hours of earlier days, or with the chats of the version that runs next to
-// it. It must never approve a release that is clearly worse. It also must not blame a release for a
-// change in the mix of chats, a single very active user, or normal variation between days.
+// Package verdict decides whether a release made a bot worse. It compares the chats since the release with the same hours of earlier
+// days, or with the chats of the version that runs next to it. It must never approve a release that is clearly worse. It also must not
+// blame a release for a change in the mix of chats, a single very active user, or normal variation between days.
 package verdict
 
 import (
