@@ -269,6 +269,13 @@ func (s *memoryStore) SetWatermark(at stream.Position) error {
 
 func (s *memoryStore) Close() error { return nil }
 
+// afterCrash returns the checkpoints and the watermark that a crash at this moment would leave behind.
+func (s *memoryStore) afterCrash() *memoryStore {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return &memoryStore{checkpoints: slices.Clone(s.checkpoints), watermark: s.watermark}
+}
+
 func (s *memoryStore) newest() *Checkpoint {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -68,7 +68,7 @@ func TestSettingsChange(t *testing.T) {
 				publish()
 				r.waitLive(b.last())
 				before = r.requireNoDecrease(before)
-				crashed := &memoryStore{checkpoints: store.checkpoints, watermark: store.watermark}
+				crashed := store.afterCrash()
 				require.NoError(t, r.close())
 				store = crashed
 			}
@@ -113,7 +113,7 @@ func TestSettingsChangeTakesEffectWithinBatch(t *testing.T) {
 	b.publish(all[50:250]...)
 	r.waitLive(250)
 	r.requireNoDecrease(nil)
-	crashed := &memoryStore{checkpoints: store.checkpoints, watermark: store.watermark}
+	crashed := store.afterCrash()
 	require.NoError(t, r.close())
 
 	b.publish(all[250:]...)
