@@ -103,6 +103,7 @@ func TestFiguresPerUserNeedSamplesOfTheWholeWindow(t *testing.T) {
 }
 
 func TestOutcomesAreMarkedAsIncompleteInLessThanADay(t *testing.T) {
+	needsAllModules(t)
 	h, end := hourlyHistory(t, 2, map[string]float64{
 		`bot_chats_outcome_total{outcome="contained"}`: 10, `bot_chats_outcome_total{outcome="abandoned"}`: 1,
 		`bot_topic_chats_total{topic="a"}`: 10, `bot_segment_chats_total{segment="a"}`: 10,
