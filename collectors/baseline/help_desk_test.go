@@ -127,3 +127,15 @@ func TestDeskThatNeverWorksOnThisWeekdayIsUsuallyClosed(t *testing.T) {
 	p = officeDesk(learned, 14, accepted).profile
 	assert.False(t, p.isUsuallyClosed(p.hour), "last week was a holiday")
 }
+
+func TestDeskIsComparedWithYesterdayUntilLastWeeksPreviousHourIsKnown(t *testing.T) {
+	const noon = 12
+	pausedYesterday := map[int]uint32{noon - hoursPerDay: 0}
+	sinceNoonLastWeek := hoursPerWeek - noon
+
+	p := officeDesk(sinceNoonLastWeek, noon, pausedYesterday).profile
+	assert.True(t, p.isUsuallyClosed(p.hour), "closed at noon yesterday")
+
+	p = officeDesk(sinceNoonLastWeek+1, noon, pausedYesterday).profile
+	assert.False(t, p.isUsuallyClosed(p.hour), "open at noon last week")
+}
