@@ -15,8 +15,7 @@ import (
 // active reader. Each receiver is replaced while it has turns in their grace period.
 func TestRollingUpgradeOfReceiversCountsEachTurnOnce(t *testing.T) {
 	const release040 = "32ac1164"
-	releases := proctest.Releases()
-	for _, release := range []string{release040, releases[len(releases)-1]} {
+	for _, release := range []string{release040, proctest.LatestRelease()} {
 		t.Run(release, func(t *testing.T) { upgradeReceivers(t, proctest.BuildRelease(t, release, t.TempDir())) })
 	}
 }
