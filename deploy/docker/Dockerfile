@@ -12,7 +12,7 @@
 # not connect to servers whose TLS certificates come from a public CA, BASE=scratch also works.
 #
 # To build with the FIPS 140-3 validated Go Cryptographic Module and enable FIPS mode, add --build-arg GOFIPS140=certified.
-ARG BASE=gcr.io/distroless/static-debian12:nonroot
+ARG BASE=gcr.io/distroless/static-debian13:nonroot
 
 # Cross-compile on the build machine's architecture, because emulating the target architecture is slow.
 FROM --platform=$BUILDPLATFORM golang:1.26.8-bookworm AS build

@@ -4,7 +4,7 @@
 FROM --platform=$BUILDPLATFORM busybox:1.37 AS data
 RUN mkdir /volume && mkdir -m 0770 /volume/data
 
-FROM gcr.io/distroless/static-debian12:nonroot
+FROM gcr.io/distroless/static-debian13:nonroot
 ARG TARGETPLATFORM
 COPY ${TARGETPLATFORM}/bot-exporter /usr/bin/bot-exporter
 COPY LICENSE deploy/THIRD_PARTY_LICENSES.txt /usr/share/doc/bot-exporter/
