@@ -261,8 +261,8 @@ func TestAlertmanagerAnnouncesEveryAlertWithin35MinutesExceptOnSegments(t *testi
 }
 
 func TestAlertmanagerInhibitsTheWindowsOfRelease060(t *testing.T) {
-	incident := map[string]string{"alertname": "BotFallbackRateHigh", "severity": warning, "window": "now"}
-	window := map[string]string{"alertname": "BotFallbackRateHigh", "severity": warning, "window": "30m", "baseline": "usual"}
+	incident := map[string]string{"alertname": "BotFallbackRateHigh", "module": "chats", "severity": warning, "window": "now"}
+	window := map[string]string{"alertname": "BotFallbackRateHigh", "module": "chats", "severity": warning, "window": "30m", "baseline": "usual"}
 	config := shippedAlertmanagerConfig(t)
 	require.True(t, config.inhibits(incident, window))
 	require.False(t, config.inhibits(window, incident))

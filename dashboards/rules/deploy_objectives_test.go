@@ -25,13 +25,13 @@ func withBotRoute(t *testing.T) string {
 	t.Helper()
 	_, section, _ := strings.Cut(testutil.ReadText(t, deploy+"/prometheus/README.md"), "### Send one bot's alerts to its team")
 	snippet := regexp.MustCompile("(?s)```yaml\n(.*?) *```").FindStringSubmatch(section)[1]
-	indented := regexp.MustCompile(`(?m)^ `).ReplaceAllString(snippet, "  ")
+	indented := regexp.MustCompile(`(?m)^ `).ReplaceAllString(snippet, "      ")
 
 	text := testutil.ReadText(t, deploy+"/alertmanager/alertmanager.yml")
 	for _, step := range []struct{ before, insert string }{
 		{"  - name: pager\n", "  - name: billing\n"},
-		{"]\n      repeat_interval: 24h\n      routes: &warnings", `, 'bot!="billing"'`},
-		{"    - receiver: assistant   #", indented},
+		{"]\n          repeat_interval: 24h\n          routes: &warnings", `, 'bot!="billing"'`},
+		{"        - receiver: assistant   #", indented},
 	} {
 		require.Equal(t, 1, strings.Count(text, step.before), step.before)
 		text = strings.Replace(text, step.before, step.insert+step.before, 1)

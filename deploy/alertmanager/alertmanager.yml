@@ -12,45 +12,67 @@ route:
   receiver: assistant
   group_by: [alertname, cluster, namespace, job, bot]
   group_wait: 30s
-  # A new alert also waits for the interval if its group already exists, even if the group has only silenced or inhibited alerts.
   group_interval: 5m
   repeat_interval: 12h
   routes:
+    # This route takes the alerts of bot-exporter and no others. It has all its settings, so that you can copy it.
+    - receiver: assistant
+      matchers:
+        - "alertname=~\"Bot(\
+          AnswersSlow|BlocksAboveLastWeek|BrokerClockOff|BrokerLostMessages|BudgetExceeded|BudgetRunningOut|CSATDropped|\
+          CSATLow|CSATResponseCollapsed|ChatsAbandoned|CheckpointStale|ConfigReloadFailed|CountedAnew|CountedTwice|\
+          EvaluationScoreDropped|EventsAllRejected|EventsLate|EventsLost|EventsMisplaced|EventsMissing|EventsRejectedHigh|\
+          ExporterDown|ExporterLagging|ExporterNotReady|FallbackRateHigh|HandoverFell|HandoverRateAboveLastWeek|\
+          HandoverRateHigh|HandoverUnanswered|HandoverWaitLong|HandoverWaitingNow|LabelOverflow|MemoryNearLimit|ModelCostHigh|\
+          ModelErrorsHigh|ModelLatencyHigh|NegativeFeedbackHigh|PartitionMissing|PartitionsMixed|ReceiverDown|ReceiverLagging|\
+          ReceiverLostSpans|ReplicasDiverged|SegmentUnhealthy|SeriesNearLimit|Silent|StreamIdentityBroken|StreamUnread|\
+          ToolErrorsHigh|TrafficStopped)\""
+      group_by: [alertname, cluster, namespace, job, bot]
+      group_wait: 30s
+      # A new alert also waits for the interval if its group already exists, even if the group has only silenced or inhibited alerts.
+      group_interval: 5m
+      repeat_interval: 12h
+      routes:
+        - receiver: pager
+          matchers: ['severity="critical"']
+          continue: true
+        - receiver: operations
+          matchers: ['alertname=~"Bot(Exporter|Receiver|Events|Stream|Broker|Checkpoint|Config|Counted|Replicas|Series|Memory|Label|Traffic|Partition|Model|Tool).*"', 'module!~"handover|satisfaction"']
+          routes:
+            # The alerts for a bot's channels fire and resolve one after another. Collect the warnings in few notifications.
+            - matchers: ['severity!="critical"', 'channel!=""']
+              group_interval: 30m
+              repeat_interval: 24h
+            - matchers: ['severity!="critical"']
+              repeat_interval: 24h
+        - receiver: assistant
+          matchers: ['severity!="critical"']
+          repeat_interval: 24h
+          routes: &warnings   # a route for one bot can reuse them; see deploy/prometheus/README.md
+            - matchers: ['alertname="BotSegmentUnhealthy"']
+              # A problem that affects many segments takes even longer to show in all of them.
+              group_wait: 5m
+              group_interval: 1h
+            - matchers: ['channel!=""']
+              # An effect, such as fallbacks, can fire shortly before the cause that suppresses it, such as LLM errors.
+              group_wait: 3m
+              group_interval: 30m
+              routes:
+                # Bad answers show in all three alerts, hours apart.
+                - matchers: ['alertname=~"BotCSATDropped|BotNegativeFeedbackHigh|BotEvaluationScoreDropped"']
+                  group_by: [cluster, namespace, job, bot]
+                  routes:
+                    # Each route has its own groups, so a worsening does not wait for the next update of the other alerts.
+                    - matchers: ['worsened=""']
+                # The alerts on the help desk form one group, and the alerts on a broken survey form another.
+                - matchers: ['alertname=~"BotEventsMissing|BotHandoverWaitLong|BotHandoverUnanswered|BotCSATResponseCollapsed"']
+                  group_by: [module, cluster, namespace, job, bot]
+        - receiver: assistant   # the bot team's critical alerts, which also went to the pager
+    # These two routes deliver your other alerts if this file is your whole configuration.
     - receiver: pager
       matchers: ['severity="critical"']
       continue: true
-    - receiver: operations
-      matchers: ['alertname=~"Bot(Exporter|Receiver|Events|Stream|Broker|Checkpoint|Config|Counted|Replicas|Series|Memory|Label|Traffic|Partition|Model|Tool).*"', 'module!~"handover|satisfaction"']
-      routes:
-        # The alerts for a bot's channels fire and resolve one after another. Collect the warnings in few notifications.
-        - matchers: ['severity!="critical"', 'channel!=""']
-          group_interval: 30m
-          repeat_interval: 24h
-        - matchers: ['severity!="critical"']
-          repeat_interval: 24h
     - receiver: assistant
-      matchers: ['severity!="critical"']
-      repeat_interval: 24h
-      routes: &warnings   # a route for one bot can reuse them; see deploy/prometheus/README.md
-        - matchers: ['alertname="BotSegmentUnhealthy"']
-          # A problem that affects many segments takes even longer to show in all of them.
-          group_wait: 5m
-          group_interval: 1h
-        - matchers: ['channel!=""']
-          # An effect, such as fallbacks, can fire shortly before the cause that suppresses it, such as LLM errors.
-          group_wait: 3m
-          group_interval: 30m
-          routes:
-            # Bad answers show in all three alerts, hours apart.
-            - matchers: ['alertname=~"BotCSATDropped|BotNegativeFeedbackHigh|BotEvaluationScoreDropped"']
-              group_by: [cluster, namespace, job, bot]
-              routes:
-                # Each route has its own groups, so a worsening does not wait for the next update of the other alerts.
-                - matchers: ['worsened=""']
-            # The alerts on the help desk form one group, and the alerts on a broken survey form another.
-            - matchers: ['alertname=~"BotEventsMissing|BotHandoverWaitLong|BotHandoverUnanswered|BotCSATResponseCollapsed"']
-              group_by: [module, cluster, namespace, job, bot]
-    - receiver: assistant   # the bot team's critical alerts, which also went to the pager
 
 # One notification can cover several alerts. Its title names an alert that has ended, then the newest firing alert, and then the
 # other firing alerts, because an inhibited alert can join long after its start:
@@ -239,21 +261,35 @@ receivers:
     # msteamsv2_configs: *teams
     # webhook_configs: *webhook
 
+# The rules suppress only alerts that have one of the listed names and the label module, so your other alerts are not affected.
 # No rule lets a warning suppress a critical alert. That is why some rules have a second version for critical alerts.
 inhibit_rules:
   # While the exporter is down, stopped or lagging, its KPIs are out of date. Suppress the KPI alerts of that installation, so
   # that you are notified only about the cause.
   - source_matchers: ['alertname=~"BotExporterDown|BotExporterNotReady|BotExporterLagging|BotStreamIdentityBroken"']
-    target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"', 'severity!="critical"']
+    target_matchers:
+      - &bot_exporter_alerts "alertname=~\"Bot(\
+        AnswersSlow|BlocksAboveLastWeek|BrokerClockOff|BrokerLostMessages|BudgetExceeded|BudgetRunningOut|CSATDropped|\
+        CSATLow|CSATResponseCollapsed|ChatsAbandoned|CheckpointStale|ConfigReloadFailed|CountedAnew|CountedTwice|\
+        EvaluationScoreDropped|EventsAllRejected|EventsLate|EventsLost|EventsMisplaced|EventsMissing|EventsRejectedHigh|\
+        ExporterDown|ExporterLagging|ExporterNotReady|FallbackRateHigh|HandoverFell|HandoverRateAboveLastWeek|\
+        HandoverRateHigh|HandoverUnanswered|HandoverWaitLong|HandoverWaitingNow|LabelOverflow|MemoryNearLimit|ModelCostHigh|\
+        ModelErrorsHigh|ModelLatencyHigh|NegativeFeedbackHigh|PartitionMissing|PartitionsMixed|ReceiverDown|ReceiverLagging|\
+        ReceiverLostSpans|ReplicasDiverged|SegmentUnhealthy|SeriesNearLimit|Silent|StreamIdentityBroken|StreamUnread|\
+        ToolErrorsHigh|TrafficStopped)\""
+      - 'module!~"exporter|"'
+      - 'severity!="critical"'
     equal: [cluster, namespace, job]
   - source_matchers: ['alertname=~"BotExporterDown|BotExporterNotReady|BotExporterLagging|BotStreamIdentityBroken"', 'severity="critical"']
-    target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"']
+    target_matchers: [*bot_exporter_alerts, 'module!~"exporter|"']
     equal: [cluster, namespace, job]
   # An LLM outage makes most KPIs of its channel worse. The exporter itself decides which incidents an outage explains, so
   # the alerts with baseline="learned" are not suppressed. Neither is a help desk that accepts no requests (window="now").
   - source_matchers: ['alertname="BotModelErrorsHigh"', 'severity!="info"']
     target_matchers:
+      - *bot_exporter_alerts
       - 'alertname=~"Bot(AnswersSlow|ChatsAbandoned|CSATDropped|EvaluationScoreDropped|FallbackRateHigh|Handover.*|NegativeFeedbackHigh|SegmentUnhealthy|Silent)"'
+      - 'module!=""'
       - 'severity!="critical"'
       - 'baseline!="learned"'
       - 'window!="now"'
@@ -261,57 +297,57 @@ inhibit_rules:
   # If the whole bot has a problem, so does every segment. The alert on the bot suppresses the segments' alerts on the same rate,
   # unless the exporter has found that a segment has a problem of its own.
   - source_matchers: ['alertname="BotHandoverRateHigh"']
-    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"', 'severity!="critical"', 'baseline!="learned"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'module!=""', 'outcome="escalated"', 'severity!="critical"', 'baseline!="learned"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotHandoverRateHigh"', 'severity="critical"']
-    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"', 'severity="critical"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'module!=""', 'outcome="escalated"', 'severity="critical"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"']
-    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"', 'severity!="critical"', 'baseline!="learned"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'module!=""', 'outcome="abandoned"', 'severity!="critical"', 'baseline!="learned"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"', 'severity="critical"']
-    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"', 'severity="critical"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'module!=""', 'outcome="abandoned"', 'severity="critical"']
     equal: [cluster, namespace, job, bot, channel]
   # Missing events notify once. An outage of the bot or of the help desk explains them.
   - source_matchers: ['alertname=~"BotSilent|BotTrafficStopped"', 'severity!="info"']
-    target_matchers: ['alertname="BotEventsMissing"', 'severity!="critical"']
+    target_matchers: ['alertname="BotEventsMissing"', 'module!=""', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotHandoverWaitLong"', 'window="now"', 'severity!="info"']
-    target_matchers: ['alertname="BotEventsMissing"', 'severity!="critical"']
+    target_matchers: ['alertname="BotEventsMissing"', 'module!=""', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel, module]
   - source_matchers: ['alertname="BotEventsAllRejected"', 'severity!="info"']
-    target_matchers: ['alertname="BotEventsRejectedHigh"', 'severity!="critical"']
+    target_matchers: ['alertname="BotEventsRejectedHigh"', 'module!=""', 'severity!="critical"']
     equal: [cluster, namespace, job]
   # If an incident becomes much worse, its new alert takes the place of the earlier alert.
-  - source_matchers: ['alertname=~"Bot.*"', 'worsened!=""']
-    target_matchers: ['alertname=~"Bot.*"', 'worsened=""', 'baseline="learned"']
+  - source_matchers: [*bot_exporter_alerts, 'worsened!=""']
+    target_matchers: [*bot_exporter_alerts, 'module!=""', 'worsened=""', 'baseline="learned"']
     equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, segment, outcome, evaluator]
   # A drop in CSAT also lowers the weekly average, and users abandon a silent bot. Notify about such an effect only if you made it critical.
   - source_matchers: ['alertname="BotCSATDropped"']
-    target_matchers: ['alertname="BotCSATLow"', 'severity!="critical"']
+    target_matchers: ['alertname="BotCSATLow"', 'module!=""', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotSilent"']
-    target_matchers: ['alertname=~"BotChatsAbandoned|BotSegmentUnhealthy"', 'outcome!="escalated"', 'severity!="critical"']
+    target_matchers: ['alertname=~"BotChatsAbandoned|BotSegmentUnhealthy"', 'module!=""', 'outcome!="escalated"', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel]
   # An alert suppresses the less severe alerts with the same name and subject. Keep these rules and those below, or one
   # long outage notifies you for each window of BotTrafficStopped.
-  - source_matchers: ['alertname=~"Bot.*"', 'severity="critical"']
-    target_matchers: ['alertname=~"Bot.*"', 'severity="warning"']
+  - source_matchers: [*bot_exporter_alerts, 'severity="critical"']
+    target_matchers: [*bot_exporter_alerts, 'module!=""', 'severity="warning"']
     equal: [alertname, cluster, namespace, job, bot, channel, tool, kind, segment, outcome, evaluator, instance]
-  - source_matchers: ['alertname=~"Bot.*"', 'severity=~"critical|warning"', 'channel!=""']
-    target_matchers: ['alertname=~"Bot.*"', 'severity="info"']
+  - source_matchers: [*bot_exporter_alerts, 'severity=~"critical|warning"', 'channel!=""']
+    target_matchers: [*bot_exporter_alerts, 'module!=""', 'severity="info"']
     equal: [alertname, cluster, namespace, job, bot, channel, tool, kind, segment, outcome, evaluator]
   # Some alerts have rules for several time windows. At the same severity, the shorter window suppresses the longer windows.
   # The four rules below cover the present, and windows of less than 20 minutes, of up to an hour, and of several hours.
-  - source_matchers: ['alertname=~"Bot.*"', 'window="now"']
-    target_matchers: ['alertname=~"Bot.*"', 'window!="now"']
+  - source_matchers: [*bot_exporter_alerts, 'window="now"']
+    target_matchers: [*bot_exporter_alerts, 'module!=""', 'window!="now"']
     equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, kind, segment, outcome]
-  - source_matchers: ['alertname=~"Bot.*"', 'window=~"1?[0-9]m"']
-    target_matchers: ['alertname=~"Bot.*"', 'window!~"now|1?[0-9]m"']
+  - source_matchers: [*bot_exporter_alerts, 'window=~"1?[0-9]m"']
+    target_matchers: [*bot_exporter_alerts, 'module!=""', 'window!~"now|1?[0-9]m"']
     equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, kind, segment, outcome]
-  - source_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+m|1h"']
-    target_matchers: ['alertname=~"Bot.*"', 'window!~"now|[0-9]+m|1h"']
+  - source_matchers: [*bot_exporter_alerts, 'window=~"[0-9]+m|1h"']
+    target_matchers: [*bot_exporter_alerts, 'module!=""', 'window!~"now|[0-9]+m|1h"']
     equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, kind, segment, outcome]
-  - source_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+h"']
-    target_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+d|last week"']
+  - source_matchers: [*bot_exporter_alerts, 'window=~"[0-9]+h"']
+    target_matchers: [*bot_exporter_alerts, 'module!=""', 'window=~"[0-9]+d|last week"']
     equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, kind, segment, outcome]

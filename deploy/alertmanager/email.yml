@@ -67,95 +67,128 @@ route:
   group_interval: 5m
   repeat_interval: 12h
   routes:
+    - receiver: assistant
+      matchers:
+        - "alertname=~\"Bot(\
+          AnswersSlow|BlocksAboveLastWeek|BrokerClockOff|BrokerLostMessages|BudgetExceeded|BudgetRunningOut|CSATDropped|\
+          CSATLow|CSATResponseCollapsed|ChatsAbandoned|CheckpointStale|ConfigReloadFailed|CountedAnew|CountedTwice|\
+          EvaluationScoreDropped|EventsAllRejected|EventsLate|EventsLost|EventsMisplaced|EventsMissing|EventsRejectedHigh|\
+          ExporterDown|ExporterLagging|ExporterNotReady|FallbackRateHigh|HandoverFell|HandoverRateAboveLastWeek|\
+          HandoverRateHigh|HandoverUnanswered|HandoverWaitLong|HandoverWaitingNow|LabelOverflow|MemoryNearLimit|ModelCostHigh|\
+          ModelErrorsHigh|ModelLatencyHigh|NegativeFeedbackHigh|PartitionMissing|PartitionsMixed|ReceiverDown|ReceiverLagging|\
+          ReceiverLostSpans|ReplicasDiverged|SegmentUnhealthy|SeriesNearLimit|Silent|StreamIdentityBroken|StreamUnread|\
+          ToolErrorsHigh|TrafficStopped)\""
+      group_by: [alertname, cluster, namespace, job, bot]
+      group_wait: 30s
+      group_interval: 5m
+      repeat_interval: 12h
+      routes:
+        - receiver: pager
+          matchers: ['severity="critical"']
+          continue: true
+        - receiver: operations
+          matchers: ['alertname=~"Bot(Exporter|Receiver|Events|Stream|Broker|Checkpoint|Config|Counted|Replicas|Series|Memory|Label|Traffic|Partition|Model|Tool).*"', 'module!~"handover|satisfaction"']
+          routes:
+            - matchers: ['severity!="critical"', 'channel!=""']
+              group_interval: 30m
+              repeat_interval: 24h
+            - matchers: ['severity!="critical"']
+              repeat_interval: 24h
+        - receiver: assistant
+          matchers: ['severity!="critical"']
+          repeat_interval: 24h
+          routes:
+            - matchers: ['alertname="BotSegmentUnhealthy"']
+              group_wait: 5m
+              group_interval: 1h
+            - matchers: ['channel!=""']
+              group_wait: 3m
+              group_interval: 30m
+              routes:
+                - matchers: ['alertname=~"BotCSATDropped|BotNegativeFeedbackHigh|BotEvaluationScoreDropped"']
+                  group_by: [cluster, namespace, job, bot]
+                  routes:
+                    - matchers: ['worsened=""']
+                - matchers: ['alertname=~"BotEventsMissing|BotHandoverWaitLong|BotHandoverUnanswered|BotCSATResponseCollapsed"']
+                  group_by: [module, cluster, namespace, job, bot]
+        - receiver: assistant
     - receiver: pager
       matchers: ['severity="critical"']
       continue: true
-    - receiver: operations
-      matchers: ['alertname=~"Bot(Exporter|Receiver|Events|Stream|Broker|Checkpoint|Config|Counted|Replicas|Series|Memory|Label|Traffic|Partition|Model|Tool).*"', 'module!~"handover|satisfaction"']
-      routes:
-        - matchers: ['severity!="critical"', 'channel!=""']
-          group_interval: 30m
-          repeat_interval: 24h
-        - matchers: ['severity!="critical"']
-          repeat_interval: 24h
-    - receiver: assistant
-      matchers: ['severity!="critical"']
-      repeat_interval: 24h
-      routes:
-        - matchers: ['alertname="BotSegmentUnhealthy"']
-          group_wait: 5m
-          group_interval: 1h
-        - matchers: ['channel!=""']
-          group_wait: 3m
-          group_interval: 30m
-          routes:
-            - matchers: ['alertname=~"BotCSATDropped|BotNegativeFeedbackHigh|BotEvaluationScoreDropped"']
-              group_by: [cluster, namespace, job, bot]
-              routes:
-                - matchers: ['worsened=""']
-            - matchers: ['alertname=~"BotEventsMissing|BotHandoverWaitLong|BotHandoverUnanswered|BotCSATResponseCollapsed"']
-              group_by: [module, cluster, namespace, job, bot]
     - receiver: assistant
 
 inhibit_rules:
   - source_matchers: ['alertname=~"BotExporterDown|BotExporterNotReady|BotExporterLagging|BotStreamIdentityBroken"']
-    target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"', 'severity!="critical"']
+    target_matchers:
+      - &bot_exporter_alerts "alertname=~\"Bot(\
+        AnswersSlow|BlocksAboveLastWeek|BrokerClockOff|BrokerLostMessages|BudgetExceeded|BudgetRunningOut|CSATDropped|\
+        CSATLow|CSATResponseCollapsed|ChatsAbandoned|CheckpointStale|ConfigReloadFailed|CountedAnew|CountedTwice|\
+        EvaluationScoreDropped|EventsAllRejected|EventsLate|EventsLost|EventsMisplaced|EventsMissing|EventsRejectedHigh|\
+        ExporterDown|ExporterLagging|ExporterNotReady|FallbackRateHigh|HandoverFell|HandoverRateAboveLastWeek|\
+        HandoverRateHigh|HandoverUnanswered|HandoverWaitLong|HandoverWaitingNow|LabelOverflow|MemoryNearLimit|ModelCostHigh|\
+        ModelErrorsHigh|ModelLatencyHigh|NegativeFeedbackHigh|PartitionMissing|PartitionsMixed|ReceiverDown|ReceiverLagging|\
+        ReceiverLostSpans|ReplicasDiverged|SegmentUnhealthy|SeriesNearLimit|Silent|StreamIdentityBroken|StreamUnread|\
+        ToolErrorsHigh|TrafficStopped)\""
+      - 'module!~"exporter|"'
+      - 'severity!="critical"'
     equal: [cluster, namespace, job]
   - source_matchers: ['alertname=~"BotExporterDown|BotExporterNotReady|BotExporterLagging|BotStreamIdentityBroken"', 'severity="critical"']
-    target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"']
+    target_matchers: [*bot_exporter_alerts, 'module!~"exporter|"']
     equal: [cluster, namespace, job]
   - source_matchers: ['alertname="BotModelErrorsHigh"', 'severity!="info"']
     target_matchers:
+      - *bot_exporter_alerts
       - 'alertname=~"Bot(AnswersSlow|ChatsAbandoned|CSATDropped|EvaluationScoreDropped|FallbackRateHigh|Handover.*|NegativeFeedbackHigh|SegmentUnhealthy|Silent)"'
+      - 'module!=""'
       - 'severity!="critical"'
       - 'baseline!="learned"'
       - 'window!="now"'
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotHandoverRateHigh"']
-    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"', 'severity!="critical"', 'baseline!="learned"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'module!=""', 'outcome="escalated"', 'severity!="critical"', 'baseline!="learned"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotHandoverRateHigh"', 'severity="critical"']
-    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"', 'severity="critical"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'module!=""', 'outcome="escalated"', 'severity="critical"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"']
-    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"', 'severity!="critical"', 'baseline!="learned"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'module!=""', 'outcome="abandoned"', 'severity!="critical"', 'baseline!="learned"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"', 'severity="critical"']
-    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"', 'severity="critical"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'module!=""', 'outcome="abandoned"', 'severity="critical"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname=~"BotSilent|BotTrafficStopped"', 'severity!="info"']
-    target_matchers: ['alertname="BotEventsMissing"', 'severity!="critical"']
+    target_matchers: ['alertname="BotEventsMissing"', 'module!=""', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotHandoverWaitLong"', 'window="now"', 'severity!="info"']
-    target_matchers: ['alertname="BotEventsMissing"', 'severity!="critical"']
+    target_matchers: ['alertname="BotEventsMissing"', 'module!=""', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel, module]
   - source_matchers: ['alertname="BotEventsAllRejected"', 'severity!="info"']
-    target_matchers: ['alertname="BotEventsRejectedHigh"', 'severity!="critical"']
+    target_matchers: ['alertname="BotEventsRejectedHigh"', 'module!=""', 'severity!="critical"']
     equal: [cluster, namespace, job]
-  - source_matchers: ['alertname=~"Bot.*"', 'worsened!=""']
-    target_matchers: ['alertname=~"Bot.*"', 'worsened=""', 'baseline="learned"']
+  - source_matchers: [*bot_exporter_alerts, 'worsened!=""']
+    target_matchers: [*bot_exporter_alerts, 'module!=""', 'worsened=""', 'baseline="learned"']
     equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, segment, outcome, evaluator]
   - source_matchers: ['alertname="BotCSATDropped"']
-    target_matchers: ['alertname="BotCSATLow"', 'severity!="critical"']
+    target_matchers: ['alertname="BotCSATLow"', 'module!=""', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotSilent"']
-    target_matchers: ['alertname=~"BotChatsAbandoned|BotSegmentUnhealthy"', 'outcome!="escalated"', 'severity!="critical"']
+    target_matchers: ['alertname=~"BotChatsAbandoned|BotSegmentUnhealthy"', 'module!=""', 'outcome!="escalated"', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel]
-  - source_matchers: ['alertname=~"Bot.*"', 'severity="critical"']
-    target_matchers: ['alertname=~"Bot.*"', 'severity="warning"']
+  - source_matchers: [*bot_exporter_alerts, 'severity="critical"']
+    target_matchers: [*bot_exporter_alerts, 'module!=""', 'severity="warning"']
     equal: [alertname, cluster, namespace, job, bot, channel, tool, kind, segment, outcome, evaluator, instance]
-  - source_matchers: ['alertname=~"Bot.*"', 'severity=~"critical|warning"', 'channel!=""']
-    target_matchers: ['alertname=~"Bot.*"', 'severity="info"']
+  - source_matchers: [*bot_exporter_alerts, 'severity=~"critical|warning"', 'channel!=""']
+    target_matchers: [*bot_exporter_alerts, 'module!=""', 'severity="info"']
     equal: [alertname, cluster, namespace, job, bot, channel, tool, kind, segment, outcome, evaluator]
-  - source_matchers: ['alertname=~"Bot.*"', 'window="now"']
-    target_matchers: ['alertname=~"Bot.*"', 'window!="now"']
+  - source_matchers: [*bot_exporter_alerts, 'window="now"']
+    target_matchers: [*bot_exporter_alerts, 'module!=""', 'window!="now"']
     equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, kind, segment, outcome]
-  - source_matchers: ['alertname=~"Bot.*"', 'window=~"1?[0-9]m"']
-    target_matchers: ['alertname=~"Bot.*"', 'window!~"now|1?[0-9]m"']
+  - source_matchers: [*bot_exporter_alerts, 'window=~"1?[0-9]m"']
+    target_matchers: [*bot_exporter_alerts, 'module!=""', 'window!~"now|1?[0-9]m"']
     equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, kind, segment, outcome]
-  - source_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+m|1h"']
-    target_matchers: ['alertname=~"Bot.*"', 'window!~"now|[0-9]+m|1h"']
+  - source_matchers: [*bot_exporter_alerts, 'window=~"[0-9]+m|1h"']
+    target_matchers: [*bot_exporter_alerts, 'module!=""', 'window!~"now|[0-9]+m|1h"']
     equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, kind, segment, outcome]
-  - source_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+h"']
-    target_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+d|last week"']
+  - source_matchers: [*bot_exporter_alerts, 'window=~"[0-9]+h"']
+    target_matchers: [*bot_exporter_alerts, 'module!=""', 'window=~"[0-9]+d|last week"']
     equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, kind, segment, outcome]

@@ -17,7 +17,7 @@ import (
 func TestThreeDaysOfBadAnswersSendFewNotifications(t *testing.T) {
 	var alerts []promtest.Alert
 	add := func(name, channel, worsened string, hours period) {
-		set := labels.FromStrings("alertname", name, "channel", channel, "worsened", worsened, "severity", "warning", "baseline", "learned")
+		set := labels.FromStrings("alertname", name, "channel", channel, "worsened", worsened, "severity", "warning", "baseline", "learned", "module", "m")
 		alerts = append(alerts, promtest.Alert{Name: name, Labels: set, From: timeOf(hours.from * hour), Until: timeOf(hours.until * hour)})
 		slices.SortStableFunc(alerts, func(a, b promtest.Alert) int { return a.From.Compare(b.From) })
 	}
@@ -42,7 +42,7 @@ func TestThreeDaysOfBadAnswersSendFewNotifications(t *testing.T) {
 
 func TestShortAlertInAnExistingGroupIsAnnounced(t *testing.T) {
 	alert := func(name string, p period) promtest.Alert {
-		set := labels.FromStrings("alertname", name, "channel", "web", "severity", "warning", "baseline", "learned")
+		set := labels.FromStrings("alertname", name, "channel", "web", "severity", "warning", "baseline", "learned", "module", "m")
 		return promtest.Alert{Name: name, Labels: set, From: timeOf(p.from), Until: timeOf(p.until)}
 	}
 	for start := 1; start <= 2*hour; start++ {

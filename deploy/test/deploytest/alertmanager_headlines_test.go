@@ -39,7 +39,7 @@ func (a postedAlert) json(now time.Time) string {
 	if a.ended {
 		end = now
 	}
-	return fmt.Sprintf(`{"labels": {"alertname": %q, "channel": %q, "baseline": %q, "worsened": %q, "severity": %q},
+	return fmt.Sprintf(`{"labels": {"alertname": %q, "channel": %q, "baseline": %q, "worsened": %q, "severity": %q, "module": "m"},
 		"startsAt": %q, "endsAt": %q, "annotations": {"summary": %q, "description": "why %[1]s/%[2]s"}}`,
 		a.name, a.channel, a.baseline, a.worsened, severity,
 		now.Add(-a.age).Format(time.RFC3339), end.Format(time.RFC3339), summary)

@@ -14,6 +14,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -145,7 +146,7 @@ func TestExampleNotificationsAreComplete(t *testing.T) {
 	for _, a := range []struct{ name, severity, window, channel string }{
 		{"BotSilent", "critical", "10m", "web"}, {"BotSilent", "critical", "10m", "voice"}, {"BotSilent", "critical", "45m", "web"}, {"BotFallbackRateHigh", "warning", "6h", "web"},
 	} {
-		alerts = append(alerts, fmt.Sprintf(`{"labels": {"alertname": %q, "severity": %q, "window": %q, "channel": %q, "job": "j", "bot": "shop"}, "annotations": {
+		alerts = append(alerts, fmt.Sprintf(`{"labels": {"alertname": %q, "severity": %q, "window": %q, "channel": %q, "job": "j", "bot": "shop", "module": "chats"}, "annotations": {
 			"summary": "%[1]s: shop on %[4]s has trouble.", "description": "Paste this.", "runbook_url": "https://example.com/%[1]s.md", "dashboard_url": "https://example.com/d/bot?var-bot=shop&var-channel=%[4]s"}}`,
 			a.name, a.severity, a.window, a.channel))
 	}
@@ -231,4 +232,24 @@ func TestExampleNotificationsEscapeNames(t *testing.T) {
 		require.NotContains(t, text, "<!here>", where)
 		require.NotContains(t, text, `"link_names": true`, "Slack would turn @here into a mention")
 	}
+}
+
+// If Prometheus has never scraped the exporter, BotExporterDown lacks the labels that would keep it apart from other alerts.
+func TestAlertmanagerSuppressesNoForeignAlert(t *testing.T) {
+	server, _ := alertmanagerWithInbox(t, uncommentedExamples(t))
+	postAlerts(t, server,
+		`{"labels": {"alertname": "BotExporterDown", "severity": "critical", "module": "exporter"}}`,
+		`{"labels": {"alertname": "BotModelErrorsHigh", "severity": "warning", "module": "llm"}}`,
+		`{"labels": {"alertname": "BotApiErrorsHigh", "severity": "critical"}}`,
+		`{"labels": {"alertname": "BotApiErrorsHigh", "severity": "warning"}}`,
+		`{"labels": {"alertname": "BotHandoverQueueFull", "severity": "warning", "module": "handover"}}`,
+		`{"labels": {"alertname": "BotSilent", "severity": "critical", "module": "chats"}}`)
+
+	var suppressed []string
+	server.Until("both alerts of the exporter are suppressed", func() bool {
+		_, page := server.Get("/api/v2/alerts?active=false")
+		suppressed = regexp.MustCompile(`Bot\w+`).FindAllString(page, -1)
+		return slices.Contains(suppressed, "BotSilent") && slices.Contains(suppressed, "BotModelErrorsHigh")
+	})
+	require.Len(t, suppressed, 2)
 }

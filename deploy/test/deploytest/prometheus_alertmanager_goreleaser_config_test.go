@@ -50,21 +50,27 @@ func TestAlertmanagerConfiguration(t *testing.T) {
 // The Helm chart has no setting for the labels of its alerts, so its users keep their routing with the manual's matcher.
 func TestDocumentedMatcherKeepsAlertsOutOfRoutesByNamespace(t *testing.T) {
 	amtool := proctest.Tool(t, "AMTOOL")
-	matcher := regexp.MustCompile("add the matcher `(.+?)`").FindStringSubmatch(read(t, filepath.Join(deploy, "prometheus/README.md")))
-	require.NotNil(t, matcher)
+	require.Contains(t, read(t, filepath.Join(deploy, "prometheus/README.md")), "the first supplied route, with `!~` in place of `=~`")
+	var supplied struct {
+		Route struct{ Routes []struct{ Matchers []string } }
+	}
+	decode(t, filepath.Join(deploy, "alertmanager/alertmanager.yml"), &supplied)
+	matcher := strings.Replace(supplied.Route.Routes[0].Matchers[0], "=~", "!~", 1)
 	config := testutil.TempFile(t, "alertmanager.yml", `
 receivers: [{name: default}, {name: platform}, {name: pager}]
 route:
   receiver: default
   routes:
-    - {receiver: platform, matchers: ['namespace="monitoring"', '`+matcher[1]+`']}
+    - {receiver: platform, matchers: ['namespace="monitoring"', '`+matcher+`']}
     - {receiver: pager, matchers: ['severity="critical"']}
 `)
 	receiverOf := func(alert string) string {
 		return strings.TrimSpace(succeeds(t, deploy, amtool, "config", "routes", "test", "--config.file="+config,
 			"alertname="+alert, "namespace=monitoring", "severity=critical"))
 	}
-	assert.Equal(t, "platform", receiverOf("KubePodCrashLooping"))
+	for _, foreign := range []string{"KubePodCrashLooping", "BotApiErrorsHigh", "BotHandoverQueueFull"} {
+		assert.Equal(t, "platform", receiverOf(foreign), foreign)
+	}
 
 	rules := read(t, filepath.Join(deploy, "helm/bot-exporter/files/prometheusrule-replicas.yaml"))
 	alerts := regexp.MustCompile(`- alert: (\w+)`).FindAllStringSubmatch(rules, -1)
