@@ -93,11 +93,13 @@ SHORT_FLAG = $(if $(SHORT),-short)
 
 # Some tests mostly wait for a server, so running four packages at once is faster even on two cores.
 # GOGC=400 saves CPU time, because the tests produce much garbage on small heaps. With -short, rapid runs a fifth of RAPID_CHECKS.
+# After one failure, other tests can wait minutes for the same fault, so only CI and updates of golden files continue.
+test test-all: export GOGC ?= 400
+FAILFAST = $(if $(CI)$(UPDATE_GOLDEN),,-failfast)
 .PHONY: test
-test: export GOGC         ?= 400
 test: export RAPID_CHECKS ?= 25
 test: ## Run the fast tests of every package (needs only Go)
-	@env $(addprefix -u ,$(TOOL_VARIABLES)) $(GO) test -short -p 4 -timeout 30m ./...
+	@env $(addprefix -u ,$(TOOL_VARIABLES)) $(GO) test -short $(FAILFAST) -p 4 -timeout 30m ./...
 
 .PHONY: check
 check: tools ## Run all tests, including the slow ones and those that need external programs

@@ -35,15 +35,13 @@ func TestDelete(t *testing.T) {
 	if testing.Short() {
 		t.Skip("rebuilds the repository for each module")
 	}
+	testutil.Nightly(t)
 	files, err := exec.Command("git", "-C", "..", "ls-files", "-z").Output()
 	if err != nil {
 		t.Skip("not a git repository: ", err)
 	}
 	for _, m := range []string{"handover", "topics"} { // the modules that other code refers to most
 		t.Run(m, func(t *testing.T) {
-			if m != "handover" {
-				testutil.Nightly(t)
-			}
 			dir := t.TempDir()
 			own := regexp.MustCompile(`^(collectors|dashboards|dashboards/rules)/(testdata/)?` + m + `(_test)?\.(go|txtar)$`)
 			line := regexp.MustCompile(`(?im)^\s*(new` + m + `\(d\),|` + m + `Module\(\),)$\n`)

@@ -134,6 +134,7 @@ func TestReportWhyAndVerdictAgreeAfterOutages(t *testing.T) {
 		recurring = slices.Concat(outage("shop", 11.375, 11.625), outage("shop", 18.375, 18.625))
 		shared    = outage("", 18, 19)
 	)
+	inEveryRun := []string{"no fault after an outage", "six hours after an outage", "the day of tool errors after a shared outage"}
 	for _, c := range []struct {
 		name, kpi     string
 		before, fault []callFault
@@ -155,6 +156,9 @@ func TestReportWhyAndVerdictAgreeAfterOutages(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
+			if !slices.Contains(inEveryRun, c.name) {
+				testutil.Nightly(t)
+			}
 			file := simulateNovember(t, slices.Concat(c.before, c.fault))
 			want := saysWorse
 			acceptedOfVerdict := []string{saysWorse, hasDoubts}

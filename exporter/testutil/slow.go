@@ -19,14 +19,14 @@ func Slow(t testing.TB) {
 	}
 }
 
-// Nightly skips one of the longest variants of a test if SKIP_NIGHTLY is set, as it is when CI checks a commit. Another variant of
-// the same test must run in any case.
+// Nightly skips a test or variant if SKIP_NIGHTLY is set, as it is when CI checks a commit. Call it in tests that take minutes and
+// that few commits can break.
 func Nightly(t testing.TB) {
 	t.Helper()
 	if SkipsNightly() {
-		t.Skip("long variant: run it with make check")
+		t.Skip("long test: run it with make check")
 	}
 }
 
-// SkipsNightly reports whether the longest variants of the tests are left to the nightly workflow.
+// SkipsNightly reports whether the longest tests are left to the nightly workflow.
 func SkipsNightly() bool { return os.Getenv("SKIP_NIGHTLY") != "" }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -24,6 +25,7 @@ func TestExampleAgentsWorkAsPasted(t *testing.T) {
 	if testing.Short() {
 		t.Skip("installs packages")
 	}
+	testutil.Nightly(t)
 	blocks := shellBlocks(t, "deploy/docs/tutorials/monitor-an-agent.md")
 	agents := map[string]string{}
 	for _, block := range blocks {

@@ -84,6 +84,7 @@ until curl --silent http://127.0.0.1:9850/metrics | grep ^bot_handover_requests_
 func TestGoInstallProvidesBothPrograms(t *testing.T) {
 	t.Parallel()
 	testutil.Slow(t)
+	testutil.Nightly(t)
 	script := `set -e
 export GOPROXY="file://$GOMODCACHE/cache/download" GOPRIVATE=github.com/bot-exporter GOSUMDB=off
 export GOPATH="$PWD/go" GOMODCACHE= GOBIN= GOFLAGS="$GOFLAGS -modcacherw"

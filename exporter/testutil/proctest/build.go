@@ -24,6 +24,8 @@ var built struct {
 // TestMain.
 func Main(m *testing.M) (code int) {
 	_ = os.Unsetenv("TZ") // The program would warn about it, and many tests expect no warning.
+	// The test process keeps the GOGC that make has set, but the programs that it starts must use their own tuning.
+	_ = os.Unsetenv("GOGC")
 	code = m.Run()
 	if built.dir != "" {
 		_ = os.RemoveAll(built.dir)
@@ -88,11 +90,14 @@ func Build(pkg, dir string) error {
 	return err
 }
 
+// buildEnv returns the environment of the go command, with the settings that the Makefile uses for a build.
+func buildEnv() []string { return append(os.Environ(), "CGO_ENABLED=0", "GOGC=400") }
+
 // goCommand runs the go command without cgo and returns its standard output.
 func goCommand(args ...string) ([]byte, error) {
 	var stderr strings.Builder
 	cmd := exec.Command("go", args...)
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
+	cmd.Env = buildEnv()
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
@@ -102,10 +107,13 @@ func goCommand(args ...string) ([]byte, error) {
 }
 
 // BuildRelease builds bot-exporter from the given commit in dir and returns its path. It skips the test
-// if the clone lacks the commit.
+// if the clone lacks the commit. Tests of any release but the latest are left to the nightly workflow.
 func BuildRelease(t testing.TB, commit, dir string) string {
 	t.Helper()
 	testutil.Slow(t)
+	if commit != LatestRelease() {
+		testutil.Nightly(t)
+	}
 	top := strings.TrimSpace(Run(t, exec.Command("git", "rev-parse", "--show-toplevel")))
 	source := filepath.Join(dir, commit+".tar")
 	path := filepath.Join(dir, commit)
@@ -115,7 +123,7 @@ func BuildRelease(t testing.TB, commit, dir string) string {
 	require.NoError(t, os.Mkdir(path, 0o755))
 	Run(t, exec.Command("tar", "-xf", source, "-C", path))
 	build := exec.Command("go", "build", "-C", path, "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", "released", "./cmd/bot-exporter")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
+	build.Env = buildEnv()
 	Run(t, build)
 	return filepath.Join(path, "released")
 }
