@@ -108,11 +108,14 @@ func TestReadingResumesAfterConsumerIsDeleted(t *testing.T) {
 	})
 }
 
+// The server may not answer a pull request that races with the deletion of its stream. The engine reopens the source after either error.
+var deletedStreamErrors = []error{ErrConsumerGone, ErrSilence}
+
 func TestDeletedStreamIsReported(t *testing.T) {
 	t.Parallel()
 	nc, _, r := startAndRead(t, 10)
 	require.NoError(t, api(t, nc).DeleteStream(t.Context(), streamName))
-	requireNextFails(t, r, ErrConsumerGone)
+	requireNextFails(t, r, deletedStreamErrors...)
 	require.ErrorIs(t, r.open(t.Context()), stream.ErrNoStream)
 	_, err := r.source.Check(t.Context(), r.at)
 	require.ErrorIs(t, err, stream.ErrNoStream)
@@ -129,7 +132,7 @@ func TestRecreatedStreamIsAMismatch(t *testing.T) {
 	publish(t, nc, 0, 40)
 	_, err := r.source.Check(t.Context(), r.at)
 	require.ErrorContains(t, err, "its creation time is ")
-	requireNextFails(t, r, ErrConsumerGone)
+	requireNextFails(t, r, deletedStreamErrors...)
 	r.requireMismatch("created")
 
 	r.at, r.bodies = stream.Position{Epoch: 1}, nil // start over on the new stream, as --on-stream-mismatch=rebase does
