@@ -28,8 +28,6 @@ import (
 func changingBots(t *testing.T) *pastDays {
 	p := newPastDays(t, "UTC")
 	p.messages = nil
-	// Day 28 is a Thursday, because the same rise opens no incident on the first Saturday after a reset.
-	p.earlier = int(p.day(28).Weekday()-time.Thursday+7) % 7
 	for chat, at := 0, p.day(22); at.Before(p.day(29)); chat, at = chat+1, at.Add(2*time.Minute) {
 		bots, tenths := []string{"shop", "bank"}, 9
 		if at.Before(p.day(26)) {

@@ -24,7 +24,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// pastDays is a user message every few minutes, from 30 days ago until the day before yesterday.
+// pastDays is a user message every few minutes on 29 recent days. The last of them, day 28, is always a Thursday, because the
+// detector treats weekends differently.
 type pastDays struct {
 	t        *testing.T
 	zone     *time.Location
@@ -40,6 +41,7 @@ func newPastDays(t *testing.T, zone string) *pastDays {
 	var err error
 	p.zone, err = time.LoadLocation(zone)
 	require.NoError(t, err)
+	p.earlier = int(p.day(28).Weekday()-time.Thursday+7) % 7
 	for at := p.day(0).Add(time.Second / 2); at.Before(p.day(29)); at = at.Add(time.Duration(1+p.random.IntN(900)) * time.Second) {
 		id := strconv.Itoa(len(p.messages))
 		e := event.New(event.MessageUser, "/shop", id, at)
