@@ -24,6 +24,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/web/reportpage"
 )
 
+const proxyAdvice = "only authentication protects a download behind a proxy, because the exporter cannot detect every proxy; " +
+	"add basic_auth_users to --web.config.file"
+
 // checkChatDownloads returns an error if the flags would show chat IDs to other machines without authentication. If only a reverse
 // proxy could do that, it warns.
 func (f *reportFlags) checkChatDownloads(server *toolkit.FlagConfig, log *slog.Logger) error {
@@ -46,7 +49,7 @@ func (f *reportFlags) checkChatDownloads(server *toolkit.FlagConfig, log *slog.L
 			"chat IDs can identify people; add basic_auth_users to --web.config.file, or set --web.listen-address=127.0.0.1:9850")
 	}
 	log.Warn("chat downloads have no authentication, so a reverse proxy or tunnel on this host can publish chat IDs",
-		"advice", "add basic_auth_users to --web.config.file")
+		"advice", proxyAdvice)
 	return nil
 }
 
@@ -57,7 +60,8 @@ func isLoopback(address string) bool {
 
 var proxyHeaders = []string{"Forwarded", "X-Forwarded-For", "X-Real-IP", "Via"}
 
-// showsProxy reports whether a request has signs of a proxy. By default, nginx adds no header, but it sends HTTP/1.0.
+// showsProxy reports whether a request has signs of a proxy. It misses some proxies, such as nginx since 1.29.7, which by default
+// sends HTTP/1.1 and adds no header.
 func showsProxy(r *http.Request) bool {
 	hasHeader := func(name string) bool { return len(r.Header.Values(name)) > 0 }
 	return !r.ProtoAtLeast(1, 1) || slices.ContainsFunc(proxyHeaders, hasHeader)
@@ -85,8 +89,8 @@ func (c chatDownloads) Allow(r *http.Request) *reportpage.Error {
 		return nil
 	}
 	return &reportpage.Error{Status: http.StatusForbidden, Title: "Chat downloads require authentication",
-		Text: "Open the report at 127.0.0.1 or localhost without a proxy, or add basic_auth_users to --web.config.file. A proxy that " +
-			"authenticates users itself can then send the password in the Authorization header, as " +
+		Text: "Open the report at 127.0.0.1 or localhost without a proxy. Do not rely on this refusal: " + proxyAdvice + ". " +
+			"A proxy that authenticates users itself can then send the password in the Authorization header, as " +
 			"deploy/docs/how-to/security.md describes."}
 }
 

@@ -265,7 +265,7 @@ func TestWithoutAuthenticationOnlyLocalRequestsGetChats(t *testing.T) {
 	others := map[string]*http.Request{
 		"remote client":     parse("192.0.2.1:1", direct),
 		"domain name":       parse(local, "HTTP/1.1\nHost: rebound.example.com"),
-		"nginx's defaults":  parse(local, "HTTP/1.0\nHost: 127.0.0.1:9850\nConnection: close"),
+		"older nginx":       parse(local, "HTTP/1.0\nHost: 127.0.0.1:9850\nConnection: close"),
 		"Forwarded":         parse(local, direct+"\nForwarded: for=192.0.2.1"),
 		"X-Forwarded-For":   parse(local, direct+"\nx-forwarded-for: 127.0.0.1"),
 		"X-Real-IP":         parse(local, direct+"\nX-Real-IP: 192.0.2.1"),
@@ -299,13 +299,16 @@ func TestProxyGetsNeitherChatsNorLinksToThem(t *testing.T) {
 	}
 	status, text := request(t, http.MethodGet, proxy.URL+page+"&format=chats&feedback=only_negative", "")
 	assert.Equal(t, http.StatusForbidden, status)
+	assert.Contains(t, text, "only authentication protects a download behind a proxy")
 	assert.Contains(t, text, "Authorization header")
 }
 
 func TestStartWarnsIfDownloadsHaveNoAuthentication(t *testing.T) {
 	const warning = "chat downloads have no authentication"
 	users := "--web.config.file=" + testutil.TempFile(t, "web.yml", "basic_auth_users: {a: b}")
-	assert.Len(t, parseDaemon(t, onLoopback, enableDownloads).logged.lines(warning), 1)
+	logged := parseDaemon(t, onLoopback, enableDownloads).logged.lines(warning)
+	require.Len(t, logged, 1)
+	assert.Contains(t, logged[0], "only authentication protects a download behind a proxy")
 	assert.Empty(t, parseDaemon(t, onLoopback, enableDownloads, users).logged.lines(warning))
 	assert.Empty(t, parseDaemon(t, onLoopback).logged.lines(warning))
 }
