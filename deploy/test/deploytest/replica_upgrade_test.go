@@ -1,0 +1,203 @@
+package deploytest
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
+)
+
+const replicaRunbook = "runbooks/BotReplicasDiverged.md"
+
+// A scrapedReplica keeps its data directory and its address across restarts.
+type scrapedReplica struct {
+	*proctest.Server
+	dir, address string
+}
+
+// scrapedReplicas are two exporters that one Prometheus scrapes. The job "manual" has the targets that the manual describes, and the
+// job "unchanged" keeps its first targets.
+type scrapedReplicas struct {
+	t             *testing.T
+	nats          *nats.Conn
+	published     int
+	first, second *scrapedReplica
+	prometheus    *proctest.Server
+	targetsFile   string
+}
+
+// startScrapedReplicas starts both replicas with a command, and waits until Prometheus has scraped their first chats.
+func startScrapedReplicas(t *testing.T, command ...string) *scrapedReplicas {
+	program := proctest.Tool(t, "PROMETHEUS")
+	nc, err := nats.Connect(natstest.Embedded(t).URL())
+	require.NoError(t, err)
+	t.Cleanup(nc.Close)
+	s := &scrapedReplicas{t: t, nats: nc, targetsFile: filepath.Join(t.TempDir(), "targets.yml")}
+	s.first = &scrapedReplica{dir: t.TempDir(), address: proctest.Loopback() + ":0"}
+	s.second = &scrapedReplica{dir: t.TempDir(), address: proctest.Loopback() + ":0"}
+	s.start(s.first, command...)
+	s.start(s.second, command...)
+
+	targets := fmt.Sprintf("[{targets: [%q, %q]}]", s.first.address, s.second.address)
+	require.NoError(t, os.WriteFile(s.targetsFile, []byte(targets), 0o600))
+	s.prometheus = promserver.Start(t, promserver.Options{Program: program, Config: fmt.Sprintf(`
+global: {scrape_interval: 1s}
+scrape_configs:
+  - {job_name: manual, file_sd_configs: [{files: [%q], refresh_interval: 1s}]}
+  - {job_name: unchanged, static_configs: %s}
+`, s.targetsFile, targets)})
+	s.sendChats()
+	s.waitForScrapes()
+	return s
+}
+
+func (s *scrapedReplicas) start(r *scrapedReplica, command ...string) {
+	s.t.Helper()
+	serve := exec.Command(command[0], command[1:]...)
+	serve.Args = append(serve.Args, "--nats.url="+s.nats.ConnectedUrl(), "--nats.create-stream", "--storage.path="+r.dir,
+		"--web.listen-address="+r.address)
+	r.Server = proctest.Listening(proctest.Start(s.t, serve))
+	r.address = r.Address
+	r.Ready()
+}
+
+func (s *scrapedReplicas) stop(r *scrapedReplica) {
+	s.t.Helper()
+	require.Zero(s.t, r.Stop(syscall.SIGTERM))
+}
+
+// sendChats publishes two chats that end with a postscript, of which the second is a test.
+func (s *scrapedReplicas) sendChats() {
+	s.t.Helper()
+	js, err := s.nats.JetStream()
+	require.NoError(s.t, err)
+	for _, isTest := range []bool{false, true} {
+		chat := strconv.Itoa(s.published)
+		for _, kind := range []event.Kind{event.MessageUser, event.MessageBot, event.ChatEnded, event.MessageUser} {
+			e := event.New(kind, "/shop", strconv.Itoa(s.published), time.Now())
+			e.Bot, e.Channel, e.Chat, e.User, e.Message = "shop", "web", chat, chat, e.ID
+			if isTest {
+				e.Env = "test"
+			}
+			ack, err := js.Publish("bot.events.shop.web", e.AppendJSON(nil, ""))
+			require.NoError(s.t, err)
+			s.published = int(ack.Sequence)
+		}
+	}
+}
+
+// waitForScrapes waits until both jobs have the current KPIs of both replicas. A new series is 0 in a job's first scrape.
+func (s *scrapedReplicas) waitForScrapes() {
+	s.t.Helper()
+	s.first.Applied(s.published)
+	s.second.Applied(s.published)
+	for range 2 {
+		now := float64(time.Now().UnixMilli()) / 1000
+		query := fmt.Sprintf("count(max by (job, instance) (timestamp(bot_chats_started_total)) > %.3f)", now)
+		s.prometheus.Until(query, func() bool { return instant(s.prometheus, query) == "4" })
+	}
+}
+
+// fallenCounters returns the number of KPI counters of a job that Prometheus has seen fall.
+func (s *scrapedReplicas) fallenCounters(job string) string {
+	counters := `{job="` + job + `",__name__=~"bot_.+_(total|count|sum|bucket)",__name__!~"bot_exporter_.+"}`
+	named := `label_replace(` + counters + `, "counter", "$1", "__name__", "(.+)")`
+	return instant(s.prometheus, "sum(resets("+named+"[20m:250ms]) > bool 0)")
+}
+
+// comparedSettings returns the settings that must be equal for BotReplicasDiverged to compare two replicas.
+func (r *scrapedReplica) comparedSettings() string {
+	_, page := r.Get("/-/digests")
+	settings, _, _ := strings.Cut(page, `"digests"`)
+	return settings
+}
+
+// copyState follows the runbook, with the first replica as the correct one.
+func (s *scrapedReplicas) copyState(program string) {
+	s.t.Helper()
+	blocks := section(s.t, replicaRunbook, "Copy the state of one replica to another")
+	require.Len(s.t, blocks, 2)
+	backUp := strings.ReplaceAll(blocks[0], "DIR", s.first.dir)
+	restore := strings.ReplaceAll(blocks[1], "DIR", s.second.dir)
+	s.stop(s.second)
+	shell := exec.Command("bash", "-ec", "systemctl() { :; }\n"+backUp+restore)
+	shell.Dir = s.t.TempDir()
+	shell.Env = append(os.Environ(), pathWithProgram(s.t))
+	proctest.Run(s.t, shell)
+
+	example := regexp.MustCompile("(?s)```yaml\n(.*?) *```").FindStringSubmatch(read(s.t, filepath.Join(deploy, replicaRunbook)))
+	require.NotNil(s.t, example, "the runbook must show the new label")
+	targets := strings.NewReplacer("127.0.0.1:9850", s.first.address, "second.example.org:9850", s.second.address).Replace(example[1])
+	require.NoError(s.t, os.WriteFile(s.targetsFile, []byte(targets), 0o600))
+	s.prometheus.Until("it shows the new label", func() bool {
+		return instant(s.prometheus, `up{job="manual",instance="second-2"}`) != ""
+	})
+	s.start(s.second, program)
+}
+
+// The replica that is upgraded last has counted more chats by the old rules, so the copy lowers its counters.
+func TestUpgradeOfReplicasLowersNoScrapedCounter(t *testing.T) {
+	t.Parallel()
+	for name, old := range map[string]struct{ commit, config string }{
+		"0.10.0 counts postscripts as chats":   {"096f38d3", "{}"},
+		"the latest release counts test chats": {proctest.LatestRelease(), "events: {include_test: true}"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			released := proctest.BuildRelease(t, old.commit, t.TempDir())
+			current := proctest.Program(t)
+			s := startScrapedReplicas(t, released, "--config.file="+testutil.TempFile(t, "old.yml", old.config))
+			for _, r := range []*scrapedReplica{s.first, s.second} {
+				s.stop(r)
+				s.start(r, current)
+				s.sendChats()
+				s.waitForScrapes()
+			}
+			require.Greater(t, s.second.Value("bot_chats_started_total"), s.first.Value("bot_chats_started_total"))
+			require.NotEqual(t, s.first.comparedSettings(), s.second.comparedSettings())
+
+			s.copyState(current)
+			s.waitForScrapes()
+
+			assert.Equal(t, "0", s.fallenCounters("manual"))
+			assert.Regexp(t, "^[1-9]", s.fallenCounters("unchanged"), "without the new label, Prometheus must see the fall")
+			assert.Equal(t, s.first.Value("bot_chats_started_total"), s.second.Value("bot_chats_started_total"))
+			assert.Equal(t, s.first.comparedSettings(), s.second.comparedSettings())
+		})
+	}
+}
+
+func TestRollbackWithTheCurrentDataDirectoryLowersNoScrapedCounter(t *testing.T) {
+	t.Parallel()
+	for _, commit := range []string{"096f38d3", proctest.LatestRelease()} {
+		t.Run(commit, func(t *testing.T) {
+			released := proctest.BuildRelease(t, commit, t.TempDir())
+			s := startScrapedReplicas(t, released)
+			for _, program := range []string{proctest.Program(t), released} {
+				s.stop(s.first)
+				s.start(s.first, program)
+				s.waitForScrapes()
+				s.sendChats()
+				s.waitForScrapes()
+			}
+
+			assert.Equal(t, "0", s.fallenCounters("manual"))
+			assert.Equal(t, 6.0, s.first.Value("bot_messages_total", `sender="user"`))
+		})
+	}
+}
