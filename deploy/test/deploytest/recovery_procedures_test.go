@@ -191,6 +191,9 @@ func TestRunbookCommandsRun(t *testing.T) {
 	// Sort the commands, because "nats stream add" fails once "nats stream edit" has changed the stream.
 	for _, command := range slices.Sorted(maps.Keys(list)) {
 		hasOwnTest := command == "bot-exporter report" || command == "bot-exporter relearn" || strings.Contains(command, "step-down")
+		if strings.HasPrefix(command, "nats stream edit") {
+			command += " --force" // stands in for the reader's confirmation
+		}
 		if !hasOwnTest {
 			commands += command + "\n"
 		}
@@ -199,6 +202,16 @@ func TestRunbookCommandsRun(t *testing.T) {
 		// "nats stream add" accepts an existing stream only if it has the retention of stream.json.
 		pasted(t, shell+"begin --nats.create-max-age=7d; send 100; applied 100\n"+startSpanReader+commands+"ends $receiver; end\n")
 	})
+}
+
+// A fixed limit or list of subjects can remove messages from a team's stream, so the reader must see the changes and confirm them.
+func TestRunbooksEditNoStreamWithoutConfirmation(t *testing.T) {
+	files, err := filepath.Glob(deploy + "/runbooks/*.md")
+	require.NoError(t, err)
+	require.NotEmpty(t, files)
+	for _, file := range files {
+		require.NotRegexp(t, "nats stream edit[^`\n]* (--force|-f)\\b", read(t, file), file)
+	}
 }
 
 // The runbook's command must move the stream leader away from a server with a wrong clock.
