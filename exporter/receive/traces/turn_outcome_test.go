@@ -207,8 +207,6 @@ func TestCaughtErrorOfTheLastLLMCallFailsTheTurn(t *testing.T) {
 		"the only call is a title":   {[]testSpan{agent, llmSpan("sdk/9<2", 500, 900, failure, title)}, true},
 		"a library answers after a step has failed": {
 			[]testSpan{agent, {"agno/3<2", 20, 800, failure}, {"lib/4<2", 500, 900, attrMap{}}, llmSpan("sdk/9<4", 510, 890)}, true},
-		"a smaller model fails after the reply": {
-			[]testSpan{agent, firstCall, llmSpan("sdk/9<2", 500, 900, failure, attrMap{"gen_ai.request.model": "gpt-4o-mini"})}, true},
 		"embeddings fail after the reply": {
 			[]testSpan{agent, firstCall, {"sdk/9<2", 500, 900, spantest.Merged(failure, attrMap{"gen_ai.operation.name": "embeddings"})}}, true},
 		"a tool catches the error of its own call": {
@@ -217,5 +215,92 @@ func TestCaughtErrorOfTheLastLLMCallFailsTheTurn(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.answered, strings.HasSuffix(outcomesInChat(t, c.spans...), ", answered"))
 		})
+	}
+}
+
+// Each case runs in the application's span and in an agent run, with the calls and the steps from the same or from other libraries.
+func TestFailedCallKeepsAnEarlierReplyOnlyIfALaterStepSucceeds(t *testing.T) {
+	failure := attrMap{"error": "Boom"}
+	run := attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": "clerk"}
+	tool := attrMap{"gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": "search"}
+	twoMessages := []any{"gen_ai.input.messages", `[{"role":"user"},{"role":"assistant"},{"role":"user"}]`}
+	toolResult := []any{"gen_ai.input.messages", `[{"role":"tool"}]`}
+	first := func(attrs attrMap) testSpan { return llmSpan("sdk/2<1", 100, 900, attrs) }
+	second := func(attrs attrMap) testSpan { return llmSpan("sdk/3<1", 1100, 1900, attrs) }
+	text := first(wrote("m", 120))
+	failed := second(refused("m"))
+	step := testSpan{"lib/9<1", 2100, 2500, nil}
+	nested := func(outer attrMap) []testSpan {
+		return []testSpan{
+			{"lib/4<1", 50, 1950, outer}, llmSpan("sdk/2<4", 100, 900, wrote("m", 120)), llmSpan("sdk/3<4", 1100, 1900, refused("m")), step,
+		}
+	}
+	wrapped := func(outer, call attrMap) []testSpan {
+		return []testSpan{text, {"lib/4<1", 1050, 1950, outer}, llmSpan("sdk/3<4", 1100, 1900, call), step}
+	}
+	for name, c := range map[string]struct {
+		spans    []testSpan
+		answered bool
+	}{
+		"a check with a smaller model":    {[]testSpan{text, second(refused("m-mini")), step}, true},
+		"a summary with the same model":   {[]testSpan{text, failed, step}, true},
+		"a check with a larger model":     {[]testSpan{first(wrote("m-mini", 50)), failed, step}, true},
+		"a short reply":                   {[]testSpan{first(wrote("m", 10)), failed, step}, true},
+		"a reply without token counts":    {[]testSpan{first(nil), failed, step}, true},
+		"a short named reply":             {[]testSpan{first(wrote("m-mini", 20).With("name", "answer")), failed, step}, true},
+		"a short streamed reply":          {[]testSpan{first(wrote("m-mini", 20).With("answer began", 5)), failed, step}, true},
+		"the check is retried":            {[]testSpan{text, failed, llmSpan("sdk/4<1", 1910, 2000, refused("m")), step}, true},
+		"the check is aborted":            {[]testSpan{text, second(attrMap{"error": "AbortError"}), step}, true},
+		"the check has its own step":      {wrapped(nil, refused("m")), true},
+		"the check's step fails":          {wrapped(failure, wrote("m", 3)), true},
+		"the check's agent fails":         {wrapped(run.With("error", "Boom"), refused("m")), true},
+		"an agent writes and checks":      {nested(run), true},
+		"an agent without calls replies":  {[]testSpan{{"sdk/2<1", 100, 900, run}, failed, step}, true},
+		"a tool runs before the reply":    {[]testSpan{{"lib/4<1", 10, 90, tool}, text, failed, step}, true},
+		"a tool sends the reply":          {[]testSpan{text, failed, {"lib/9<1", 2100, 2500, tool}}, true},
+		"a helper is canceled at the end": {[]testSpan{text, failed, step, {"lib/8<1", 10, 2600, attrMap{"error": "AbortError"}}}, true},
+
+		"the reply fails after a plan":      {[]testSpan{text, failed}, false},
+		"another model fails after a plan":  {[]testSpan{text, second(refused("n"))}, false},
+		"a smaller model fails at the end":  {[]testSpan{text, second(refused("m-mini"))}, false},
+		"the step precedes the failed call": {[]testSpan{text, {"lib/9<1", 910, 1000, nil}, failed}, false},
+		"the later step fails":              {[]testSpan{text, failed, {"lib/9<1", 2100, 2500, failure}}, false},
+		"the last of two steps fails":       {[]testSpan{text, failed, step, {"app/8<1", 2600, 2700, failure}}, false},
+		"the only call fails":               {[]testSpan{failed, step}, false},
+		"both calls fail":                   {[]testSpan{first(refused("m")), failed, step}, false},
+		"a wrapper hides the first error":   {[]testSpan{first(nil), llmSpan("sdk/4<2", 110, 890, refused("m")), failed, step}, false},
+		"after a verdict":                   {[]testSpan{first(wrote("m", 9)), failed, step}, false},
+		"after a title":                     {[]testSpan{first(wrote("m", 20).With("name", "title")), failed, step}, false},
+		"after a small model's routing":     {[]testSpan{first(wrote("m-mini", 49)), failed, step}, false},
+		"after a tool request":              {[]testSpan{first(wrote("m", 120).With("finish_reason", "tool_calls")), failed, step}, false},
+		"after a tool":                      {[]testSpan{text, {"lib/4<1", 910, 1000, tool}, failed, step}, false},
+		"after a tool result":               {[]testSpan{text, second(refused("m").With(toolResult...)), step}, false},
+		"the failed call has more history":  {[]testSpan{text, second(refused("m").With(twoMessages...)), step}, false},
+		"the failed call has streamed":      {[]testSpan{text, second(refused("m").With("answer began", 5)), step}, false},
+		"the failed step is the reply":      {wrapped(attrMap{"name": "generate_response"}, refused("m")), false},
+		"the reply and its check fail": {
+			[]testSpan{text, second(refused("m").With("name", "answer")), llmSpan("sdk/4<1", 1910, 2000, refused("m")), step}, false},
+		"an agent fails after its own tool": {
+			append(wrapped(run.With("error", "Boom"), refused("m")), testSpan{"lib/5<4", 1060, 1090, tool}), false},
+		"an agent fails after its plan": {nested(run.With("error", "Boom")), false},
+	} {
+		for scopes, rename := range map[string]*strings.Replacer{
+			"one library":     strings.NewReplacer("sdk/", "app/", "lib/", "app/"),
+			"own steps":       strings.NewReplacer("lib/", "app/"),
+			"own calls":       strings.NewReplacer("sdk/", "app/"),
+			"three libraries": strings.NewReplacer(),
+		} {
+			for kind, turn := range map[string]attrMap{"own span": nil, "agent run": run} {
+				t.Run(name+"/"+scopes+"/"+kind, func(t *testing.T) {
+					spans := []testSpan{ownSpan(3000, turn)}
+					for _, s := range c.spans {
+						s.ID = rename.Replace(s.ID)
+						spans = append(spans, s)
+					}
+					got := outcomesInChat(t, spans...)
+					require.Equal(t, c.answered, strings.HasSuffix(got, ", answered"), got)
+				})
+			}
+		}
 	}
 }
