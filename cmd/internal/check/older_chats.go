@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/nats-io/nats.go"
 
@@ -49,14 +50,16 @@ func (c *checker) readOlderMessages(ctx context.Context, nc *nats.Conn, source j
 	})
 }
 
-// newChats returns the chats whose skipped messages cannot belong to a chat from before the input.
-func (c *checker) newChats() map[uint64]bool {
+// classifyChats returns the chats whose skipped messages cannot belong to a chat from before the input. It also returns the late
+// chats if there are many, because they are either new or have users who came back within the retention.
+func (c *checker) classifyChats(retention time.Duration) (isNew, isSuspect map[uint64]bool) {
 	u := &c.trial.unknown
 	if u.isMostlyUnsorted() { // The order is at fault, and has its own warning.
-		return nil
+		return nil, nil
 	}
-	isNew := map[uint64]bool{}
+	isNew = map[uint64]bool{}
 	late := map[uint64]bool{}
+	unexplained := map[uint64]bool{}
 	for _, p := range u.pending {
 		t := u.timelines[p.chat]
 		// After a handover, the user's messages may come from the help desk, which knows fewer fields.
@@ -65,15 +68,26 @@ func (c *checker) newChats() map[uint64]bool {
 			isNew[p.chat] = true
 		}
 		// Users come back after a timeout, and a short input shows only the shorter pauses.
-		if c.isLate(&p) && t.appearedAt > 2*u.longestPause {
-			late[p.chat] = true
+		if !c.isLate(&p) || t.appearedAt <= 2*u.longestPause {
+			continue
+		}
+		late[p.chat] = true
+		// A user who comes back sends the same fields as other users, and can inherit only while the exporter remembers the chat.
+		if !u.isValid[p.shape] || t.appearedAt > retention {
+			unexplained[p.chat] = true
 		}
 	}
-	// A few late chats are normal. They may have waited for a human agent, or use a channel with a longer timeout.
-	if len(late) >= minStrays && float64(len(late)) > maxLateShare*float64(u.known) {
-		maps.Copy(isNew, late)
+	maps.Copy(isNew, u.unlessFew(unexplained))
+	return isNew, u.unlessFew(late)
+}
+
+// unlessFew returns the late chats, or nil if there are only a few. Those may have waited for a human agent, or use a channel with a
+// longer timeout.
+func (u *unknownChats) unlessFew(late map[uint64]bool) map[uint64]bool {
+	if len(late) < minStrays || float64(len(late)) <= maxLateShare*float64(u.known) {
+		return nil
 	}
-	return isNew
+	return late
 }
 
 // lacksUsualFields reports whether a message has a shape that no message has in the chats whose start the input contains.
@@ -94,12 +108,13 @@ func (c *checker) rejectPending() {
 	}
 	evidence := cmp.Or(c.longer, c)
 	lacksChats := !evidence.trial.unknown.hasChat && !evidence.hasOnlyFewFollowUps()
-	isNew := evidence.newChats()
+	isNew, isSuspect := evidence.classifyChats(c.kpis.Session.OriginRetention())
 	u := &c.trial.unknown
 	for _, p := range u.pending {
-		if c.isLate(&p) && !u.lacksUsualFields(p.shape) && !lacksChats {
+		isLate := c.isLate(&p) || isSuspect[p.chat] && p.kind == event.MessageUser
+		if isLate && !u.lacksUsualFields(p.shape) && !lacksChats {
 			u.late[p.chat] = true
-			u.rejectsLate = u.rejectsLate || isNew[p.chat]
+			u.suspectsLate = u.suspectsLate || isNew[p.chat] || isSuspect[p.chat]
 		}
 		if !lacksChats && !isNew[p.chat] {
 			continue

@@ -3,12 +3,18 @@ package check
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/check/explain"
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
@@ -109,8 +115,8 @@ func TestOnlyChatsThatCanBeOlderThanTheInputAreExcused(t *testing.T) {
 		"a chat at the start":           {dialog(0, "old", "", ""), 0, 4},
 		"three chats at the timeout":    {namelessChats(30, 3), 0, 12},
 		"two chats after the timeout":   {namelessChats(31, 2), 0, 8},
-		"three chats after the timeout": {namelessChats(31, 3), 12, 0},
-		"an old chat and new chats":     {append(dialog(0, "old", "", ""), namelessChats(60, 3)...), 12, 4},
+		"three chats after the timeout": {namelessChats(31, 3), 0, 12},
+		"an old chat and a new chat":    {append(dialog(0, "old", "", ""), dialog(60, "bad", "bot user", "")...), 4, 4},
 		"a long chat":                   {long, 0, 6},
 		"a late survey":                 {[]sampleEvent{{90, "old", "csat.offered", ""}, {95, "old", "csat.submitted", "score"}}, 0, 2},
 		"a survey with an old time":     {append(dialog(5, "old", "", ""), sampleEvent{-600, "older", "csat.submitted", "score"}), 0, 5},
@@ -127,7 +133,7 @@ func TestOnlyChatsThatCanBeOlderThanTheInputAreExcused(t *testing.T) {
 			append(namelessChats(80, 3), sampleEvent{90, "valid0", "message.user", ""}), 0, 12,
 		},
 		"users come back much sooner than the chats appear": {
-			append(namelessChats(80, 3), sampleEvent{35, "valid0", "message.user", ""}), 12, 0,
+			append(namelessChats(80, 3), sampleEvent{35, "valid0", "message.user", ""}), 0, 12,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -149,10 +155,37 @@ func TestChatThatContinuesAtAHelpDeskIsExcusedOnlyIfItCanBeOlder(t *testing.T) {
 	requireTotals(t, sampleWith(60, allNames, withoutBot), args, 6, 0)
 }
 
-func TestFewLateChatsAmongManyAreExcused(t *testing.T) {
+func TestLateChatsFailOnlyIfTheyAreManyAndOlderChatsAreForgotten(t *testing.T) {
 	args := "- --mapping.file=" + testutil.TempFile(t, "m.jq", ".")
-	requireTotals(t, sampleWith(600, "", namelessChats(40, 3)), args, 0, 12)
-	requireTotals(t, sampleWith(600, "", namelessChats(40, 4)), args, 16, 0)
+	defaults := collectors.Defaults()
+	retention := int(defaults.Session.OriginRetention().Minutes())
+	for name, c := range map[string]struct{ validMinutes, start, chats, rejected, skipped int }{
+		"after the timeout":    {600, 40, 4, 0, 16},
+		"at the retention":     {600, retention, 4, 0, 16},
+		"after the retention":  {600, retention + 1, 4, 16, 0},
+		"three of many chats":  {600, retention + 1, 3, 0, 12},
+		"three of a few chats": {120, retention + 1, 3, 12, 0},
+		"two of a few chats":   {120, retention + 1, 2, 0, 8},
+	} {
+		t.Run(name, func(t *testing.T) {
+			requireTotals(t, sampleWith(c.validMinutes, "", namelessChats(c.start, c.chats)), args, c.rejected, c.skipped)
+		})
+	}
+}
+
+func TestUsersWhoComeBackEarlyInALongInputAreExcused(t *testing.T) {
+	const month = 30 * 24 * 60
+	events := append(namelessChats(60, 3), dialog(month, "last", allNames, "")...)
+	requireTotals(t, sampleWith(120, "", events), "- --mapping.file="+testutil.TempFile(t, "m.jq", "."), 0, 12)
+}
+
+func TestLateChatsWithOneMessageFailIfTheyLackAFieldOfTheOthers(t *testing.T) {
+	var events []sampleEvent
+	for i, fields := range []string{allNames, allNames, allNames, "bot user", "bot user", "bot user"} {
+		chat := fmt.Sprint("chat", i)
+		events = append(events, sampleEvent{20 * i, chat, "message.user", fields}, sampleEvent{20 * i, chat, "message.bot", ""})
+	}
+	requireTotals(t, sampleWith(0, "", events), "- --mapping.file="+testutil.TempFile(t, "m.jq", "."), 6, 0)
 }
 
 func TestSampleInWhichNoNewChatHasContinuedExcusesOldChats(t *testing.T) {
@@ -160,7 +193,7 @@ func TestSampleInWhichNoNewChatHasContinuedExcusesOldChats(t *testing.T) {
 	requireTotals(t, sampleWith(0, "", events), "- --mapping.file="+testutil.TempFile(t, "m.jq", "."), 0, 12)
 }
 
-func TestLateChatsCauseAWarningIfTheyAreManyOrRejected(t *testing.T) {
+func TestLateChatsCauseAWarningUnlessPausesExplainThem(t *testing.T) {
 	const warning = "chats begin with a user message that has nothing to inherit from"
 	args := "- --mapping.file=" + testutil.TempFile(t, "m.jq", ".")
 	events := append(namelessChats(40, 3), sampleEvent{90, "valid0", "message.user", ""})
@@ -182,4 +215,27 @@ func TestEarlierMessagesOfAStreamTellOldChatsFromRejectedChats(t *testing.T) {
 	requireTotals(t, "", invalid+flags+" --last=2", 0, 0)
 	requireTotals(t, "", invalid+flags+" --last=4", 2, 0)
 	requireTotals(t, "", invalid+flags, 4, 0)
+}
+
+// The messages are passed in directly, because a server would store them all at the current time.
+func TestChatsThatAreLateOnlyAmongTheEarlierMessagesCauseOnlyAWarning(t *testing.T) {
+	program, err := mapping.Parse(".")
+	require.NoError(t, err)
+	read := func(sample string) *checker {
+		kpis := collectors.Defaults()
+		c := &checker{out: io.Discard, kpis: kpis, trial: newMappingTrial(program, config.Defaults().Events), explainer: explain.New(kpis)}
+		for line := range strings.Lines(sample) {
+			c.checkForeign(position{}, &stream.Message{Data: []byte(line)})
+		}
+		return c
+	}
+	last := namelessChats(115, 3)
+	c := read(sampleWith(0, "", last))
+	c.longer = read(sampleWith(120, "", last))
+
+	c.rejectPending()
+
+	require.Zero(t, c.rejected)
+	warnings := strings.Join(c.trial.unknown.warnings(true), "\n")
+	require.Contains(t, warnings, "3 chats begin with a user message that has nothing to inherit from")
 }

@@ -24,7 +24,7 @@ type unknownChats struct {
 	isValid      map[shape]bool      // the shapes of the events that were complete or could inherit
 	followsStart map[event.Kind]bool // the types of the valid events that came after their chat's start
 	late         map[uint64]bool     // the chats with usual messages that appeared after all older chats had timed out
-	rejectsLate  bool                // whether any of the late chats is rejected
+	suspectsLate bool                // whether any of the late chats is rejected or probably new
 	timelines    map[uint64]timeline // by the hash of the chat ID
 	longestPause time.Duration       // before a user's message in a known chat
 
@@ -220,7 +220,7 @@ func (u *unknownChats) warnings(isBrief bool) (list []string) {
 		list = append(list, fmt.Sprintf("in %d of %d chats, events arrive before the event that names the bot and channel, so the "+
 			"exporter rejects them; set those fields in each chat's first event, or yield empty for it", u.knownLate, u.known))
 	}
-	if len(u.late) >= minStrays && (u.rejectsLate || 4*len(u.late) > u.known) {
+	if len(u.late) >= minStrays && (u.suspectsLate || 4*len(u.late) > u.known) {
 		list = append(list, fmt.Sprintf("%d chats begin with a user message that has nothing to inherit from, so the exporter rejects "+
 			"them unless their users have come back to older chats; set bot and channel in each chat's first event, or check "+
 			"a longer period", len(u.late)))
