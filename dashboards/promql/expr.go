@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
@@ -55,6 +56,11 @@ func Number(v float64) Expr { return Expr{text: fmt.Sprint(v), prec: precAtom, s
 
 // Time returns the evaluation time in Unix seconds.
 func Time() Expr { return Expr{text: "time()", prec: precAtom, scalar: true} }
+
+// Timestamp returns a constant time in Unix seconds, written without an exponent.
+func Timestamp(t time.Time) Expr {
+	return Expr{text: fmt.Sprint(t.Unix()), prec: precAtom, scalar: true}
+}
 
 // NotInFuture limits Unix times in seconds to the evaluation time.
 func (e Expr) NotInFuture() Expr { return e.wrap("clamp_max(", ", time())") }

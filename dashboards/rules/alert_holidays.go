@@ -1,11 +1,11 @@
 package rules
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/configfile"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
@@ -42,20 +42,20 @@ func (i incidentAlert) unlessHoliday(sel selection, e promql.Expr) promql.Expr {
 }
 
 // during returns an expression that has a result while it is this date in the given time zone. The
-// parameter "ago" tests an earlier time instead of the evaluation time. PromQL supports only UTC,
-// so the expression adds the zone's UTC offset at noon on the date. For a recurring date, it uses
-// the offset in 2024.
+// parameter "ago" tests an earlier time instead of the evaluation time.
 func (d Date) during(zone string, ago Duration) promql.Expr {
 	location, err := configfile.Zone(zone, time.LoadLocation)
 	if err != nil {
 		return promql.Expr{} // validate reports the invalid zone
 	}
-	year := cmp.Or(d.Year, 2024)
-	_, offset := time.Date(year, d.Month, d.Day, 12, 0, 0, 0, location).Zone()
-	at := promql.Time().Add(promql.Number(float64(offset) - ago.seconds())).Func("vector")
-	on := at.Func("month").Where("==", float64(d.Month)).And(at.Func("day_of_month").Where("==", float64(d.Day)))
 	if d.Year != 0 {
-		on = on.And(at.Func("year").Where("==", float64(d.Year)))
+		noon := time.Date(d.Year, d.Month, d.Day, 12, 0, 0, 0, location)
+		start := session.EndOfDay(noon.AddDate(0, 0, -1)).Add(time.Duration(ago))
+		end := session.EndOfDay(noon).Add(time.Duration(ago))
+		return promql.Time().Func("vector").Compare(">=", promql.Timestamp(start)).Compare("<", promql.Timestamp(end))
 	}
-	return on
+	// PromQL supports only UTC, so a recurring date uses the zone's offset at noon on that date in a leap year.
+	_, offset := time.Date(2024, d.Month, d.Day, 12, 0, 0, 0, location).Zone()
+	at := promql.Time().Add(promql.Number(float64(offset) - ago.seconds())).Func("vector")
+	return at.Func("month").Where("==", float64(d.Month)).And(at.Func("day_of_month").Where("==", float64(d.Day)))
 }
