@@ -2,6 +2,7 @@ package jetstream
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -49,6 +50,7 @@ func (s *Source) addSubjects(ctx context.Context, c jetstream.StreamConfig) bool
 	// Without a record, the only sign of an administrator's edit is that "nats stream edit" clears NoAck by default.
 	mayHaveBeenRemoved := len(s.appliedSubjects(&c)) == 0 && !c.NoAck
 	if len(added) == 0 || mayHaveBeenRemoved {
+		s.addFailure = Failure{}
 		s.opts.Applied.SetSubjects(s.filter)
 		return false
 	}
@@ -56,8 +58,11 @@ func (s *Source) addSubjects(ctx context.Context, c jetstream.StreamConfig) bool
 	c.Metadata = withSubjects(c.Metadata, s.filter)
 	ctx, cancel := context.WithTimeout(ctx, s.timing.request)
 	defer cancel()
-	if _, err := s.js.UpdateStream(ctx, c); err != nil {
+	_, err := s.js.UpdateStream(ctx, c)
+	if s.addFailure.Changed(err) {
 		s.opts.Logger.Warn("failed to add subjects to the stream; will retry", "stream", c.Name, "subjects", added, "err", err)
+	}
+	if err != nil {
 		return false
 	}
 	s.opts.Logger.Info("added subjects to the stream", "stream", c.Name, "subjects", c.Subjects)
@@ -83,7 +88,11 @@ func (s *Source) adviseOnCreatedSubjects(c *jetstream.StreamConfig) []stream.Adv
 	if len(s.newSubjects(c)) > 0 || matchesNothing(filter, c.Subjects) {
 		setting = stream.AdviceSubjects
 	}
-	reason := fmt.Sprintf("the stream stores %s, but the exporter reads %s; correct --nats.subjects, or run %s --subjects='%s'",
-		subjectList(c.Subjects), subjectList(filter), editCommand(c), strings.Join(filter, ","))
+	remedy := fmt.Sprintf("correct --nats.subjects, or run %s --subjects='%s'", editCommand(c), strings.Join(filter, ","))
+	if errors.Is(s.addFailure.err, &jetstream.APIError{ErrorCode: codeOverlap}) {
+		remedy = `another stream already stores a missing subject, so correct --nats.subjects, or follow "Combine several streams" in ` +
+			"deploy/nats/README.md"
+	}
+	reason := fmt.Sprintf("the stream stores %s, but the exporter reads %s; %s", subjectList(c.Subjects), subjectList(filter), remedy)
 	return []stream.Advice{{Setting: setting, Reason: reason}}
 }

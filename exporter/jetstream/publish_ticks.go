@@ -82,7 +82,8 @@ func (s *Source) tickOrWarn(ctx context.Context, at time.Time) {
 	if !s.nc.IsConnected() { // the disconnect has already been logged
 		return
 	}
-	if err := s.tick(ctx, at); err != nil && ctx.Err() == nil {
+	err := s.tick(ctx, at)
+	if ctx.Err() == nil && s.tickFailure.Changed(err) {
 		s.opts.Logger.Warn("failed to publish tick message; idle chats may close late if no events arrive", "err", err)
 	}
 }

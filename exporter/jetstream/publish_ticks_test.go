@@ -3,6 +3,7 @@ package jetstream
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -141,4 +142,19 @@ func TestTickForAnotherStreamIsRefusedAndLogged(t *testing.T) {
 	require.Equal(t, nats.Header{
 		event.TickHeader: {"2026-11-02T12:00:00Z"}, nats.MsgIdHdr: {"tick EV 2026-11-02T12:00:00Z"}, nats.ExpectedStreamHdr: {"EV"},
 	}, m.Header)
+}
+
+func TestFailedTickIsLoggedOnceUntilATickSucceeds(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t))
+	s := newSource(t, nc, "bot.events.>")
+	log := captureLog(s)
+	var warnings []int
+	for _, name := range []string{"OTHER", "OTHER", streamName, "OTHER"} {
+		create(t, nc, func(c *jetstream.StreamConfig) { c.Name = name })
+		s.tickOrWarn(t.Context(), fakeStored)
+		warnings = append(warnings, strings.Count(log.String(), "failed to publish tick message"))
+		require.NoError(t, api(t, nc).DeleteStream(t.Context(), name))
+	}
+	require.Equal(t, []int{1, 1, 1, 2}, warnings)
 }

@@ -80,6 +80,8 @@ type Source struct {
 	origins         map[string]*origin      // upstream streams by name; used only during inspections
 	config          *jetstream.StreamConfig // stream configuration at the last inspection
 	fewServersSince time.Time               // when stream creation first failed for lack of servers
+	addFailure      Failure                 // of addSubjects
+	tickFailure     Failure                 // used only by the goroutine that publishes ticks
 
 	pull *puller // nil before Open and after Close
 }
