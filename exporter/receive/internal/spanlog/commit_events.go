@@ -140,7 +140,7 @@ const publishFailed = "failed to store chat events derived from traces; retrying
 func (r *spanReader) marked(err error) {
 	r.markedAt = time.Now()
 	r.unmarked = err != nil
-	if r.unmarked {
+	if r.markFailure.Changed(err) {
 		r.host.Log.Warn("failed to save progress in the span stream; retrying later", "stream", r.stream.Name, "err", err)
 	}
 }

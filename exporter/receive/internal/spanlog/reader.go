@@ -61,6 +61,8 @@ type spanReader struct {
 	advisedRetention   time.Duration // the retention that the last warning recommended
 
 	failingSince atomic.Pointer[time.Time] // nil while the reader works
+	failure      jetstream.Failure         // of reading or publishing
+	markFailure  jetstream.Failure         // of writing a progress mark
 }
 
 func newSpanReader(s *Store) *spanReader { return &spanReader{Store: s, markedAt: time.Now()} }
@@ -82,10 +84,13 @@ func (r *spanReader) run(ctx context.Context) {
 	}
 }
 
-// failed logs an error that keeps the reader from making progress.
+// failed logs an error that keeps the reader from making progress, unless the reader is still failing with the same error.
 func (r *spanReader) failed(msg string, err error) {
-	r.failingSince.CompareAndSwap(nil, new(time.Now()))
-	r.host.Log.Warn(msg, "stream", r.stream.Name, "err", err)
+	began := r.failingSince.CompareAndSwap(nil, new(time.Now()))
+	changed := r.failure.Changed(err)
+	if began || changed {
+		r.host.Log.Warn(msg, "stream", r.stream.Name, "err", err)
+	}
 }
 
 // failingFor returns how long the reader has been failing, or 0 if it works. It is safe for

@@ -2,6 +2,7 @@ package spanlog
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"sync"
 	"testing"
@@ -268,4 +269,31 @@ func TestCompleteTurnsAreStoredAfterSpanStreamIsDeleted(t *testing.T) {
 	require.NoError(t, reader.process(t.Context(), messages))
 
 	require.Len(t, r.Stored(), receivetest.EventsPerTurn)
+}
+
+func TestReaderLogsAnErrorAgainOnlyIfItChangesOrReturns(t *testing.T) {
+	full := errors.New("full")
+	denied := errors.New("denied")
+	for name, report := range map[string]func(*spanReader, error){
+		"progress marks": (*spanReader).marked,
+		"reading": func(reader *spanReader, err error) {
+			if err == nil {
+				reader.failingSince.Store(nil)
+				return
+			}
+			reader.failed(publishFailed, err)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := receiverWithTurn(t)
+			log := r.captureLog()
+			reader := r.openReader()
+			var warnings []int
+			for _, err := range []error{full, full, denied, nil, denied} {
+				report(reader, err)
+				warnings = append(warnings, strings.Count(log.String(), "failed to"))
+			}
+			require.Equal(t, []int{1, 1, 2, 2, 3}, warnings)
+		})
+	}
 }
