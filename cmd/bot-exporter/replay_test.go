@@ -84,9 +84,8 @@ func TestReplayAppliesSettings(t *testing.T) {
 
 // This test checks that replay and report can count chats like an exporter that was upgraded from
 // an older release. An upgraded exporter keeps the old chat settings for messenger channels such as
-// Telegram. Both commands must use those settings if they get its --storage.path, or the
-// configuration that their warning suggests. A newly installed exporter must log the same
-// suggestion.
+// Telegram. Both commands must use those settings if they get its --storage.path, or the same
+// settings in a file. New users get the current defaults without a warning.
 func TestOfflineCommandsCanUseLegacyMessengerSettings(t *testing.T) {
 	var lines strings.Builder
 	for i := range 4 {
@@ -106,39 +105,18 @@ func TestOfflineCommandsCanUseLegacyMessengerSettings(t *testing.T) {
 		require.NoError(t, err)
 	}
 
-	started := func(config string, args ...string) (chats, warning string) {
+	started := func(config string, args ...string) string {
 		args = append([]string{"--config.file=" + testutil.TempFile(t, "c.yml", config)}, args...)
 		_, out, printed := runCommand(t, "", append([]string{"replay", events}, args...)...)
 		_, csv, warned := runCommand(t, "", append([]string{"report", "--from=2026-12-01", "--to=2026-12-01", "--format=csv", "--events=" + events}, args...)...)
-		chats = regexp.MustCompile(`(?m)^bot_chats_started_total\{.*initiator="user"\} (\d+)$`).FindStringSubmatch(out)[1]
+		chats := regexp.MustCompile(`(?m)^bot_chats_started_total\{.*initiator="user"\} (\d+)$`).FindStringSubmatch(out)[1]
 		require.Regexp(t, `(?m)^Chats,Chats,count,`+chats+`,`, csv)
-		for _, text := range []string{printed, warned} {
-			m := regexp.MustCompile(`chats: \{.*\}`).FindString(text)
-			require.Equal(t, m != "", strings.Contains(text, "using the current default chat timeouts"), text)
-			warning = m
-		}
-		return chats, warning
+		require.NotContains(t, printed+warned, "0.1.0")
+		return chats
 	}
-	chats, warning := started("chats: {idle_timeout: 10s}")
-	require.Equal(t, "1", chats)
-	require.Equal(t, "chats: {user_sessions: [whatsapp], idle_timeouts: {telegram: 10s}}", warning)
-	chats, warning = started(warning)
-	require.Equal(t, "4", chats)
-	require.Empty(t, warning)
-	chats, warning = started("chats: {idle_timeout: 10s}", "--storage.path="+dir)
-	require.Equal(t, "4", chats)
-	require.Empty(t, warning)
-
-	url, nc := startBroker(t)
-	to, err := nc.JetStream()
-	require.NoError(t, err)
-	for line := range strings.Lines(lines.String()) {
-		_, err := to.Publish("bot.events.shop", []byte(line))
-		require.NoError(t, err)
-	}
-	d := startServe(t, "--nats.url="+url, "--storage.path="+t.TempDir())
-	d.waitForSequence(4)
-	d.Until("the log suggests the legacy settings", func() bool { return strings.Contains(d.Err.String(), "user_sessions: [whatsapp]") })
+	require.Equal(t, "1", started("chats: {idle_timeout: 10s}"))
+	require.Equal(t, "4", started("chats: {user_sessions: [whatsapp], idle_timeouts: {telegram: 10s}}"))
+	require.Equal(t, "4", started("chats: {idle_timeout: 10s}", "--storage.path="+dir))
 
 	code, _, printed := runCommand(t, "", "replay", events, "--storage.path="+t.TempDir())
 	require.Equal(t, 2, code)

@@ -6,11 +6,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
@@ -94,45 +92,4 @@ func (c Config) InheritFrom(fingerprint string) Config {
 	}
 	c.Mapping = cmp.Or(c.Mapping, previous.Mapping)
 	return c
-}
-
-// LegacyHint is the message that is shown together with the YAML from [Config.LegacyConfig].
-const LegacyHint = "using the current default chat timeouts for messaging apps; an exporter that was upgraded from version " +
-	"0.1.0 or earlier keeps the old defaults; to get the same counts as such an exporter, add the settings shown to your configuration file"
-
-// LegacyConfig returns the YAML settings that a new installation needs in order to count chats as
-// releases up to 0.1.0 did, when WhatsApp was the only messenger. It considers only the channels
-// that occur in the given state. It returns "" if none of them is affected.
-func (c Config) LegacyConfig(set *collectors.Set) string {
-	legacy := c.WithLegacyDefaults(true)
-	if c.Legacy {
-		return ""
-	}
-	timeouts := map[string]time.Duration{}
-	sessions := false
-	for _, f := range set.Families() {
-		if f.Def() != collectors.ChatsStarted {
-			continue
-		}
-		for i := range f.Len() {
-			channel := strings.ToLower(f.Labels(nil, i)[1])
-			if _, inLegacy := legacy.KPIs.Session.IdleTimeouts[channel]; !inLegacy && c.KPIs.Session.IdleTimeouts[channel] > 0 {
-				timeouts[channel] = c.KPIs.Session.IdleTimeout
-			}
-			if slices.Contains(c.KPIs.Session.UserSessions, channel) && !slices.Contains(legacy.KPIs.Session.UserSessions, channel) {
-				sessions = true
-			}
-		}
-	}
-	var lines []string
-	if sessions {
-		lines = append(lines, "user_sessions: "+nameListField{&legacy.KPIs.Session.UserSessions}.yaml())
-	}
-	if len(timeouts) > 0 {
-		lines = append(lines, "idle_timeouts: "+durationMapField{timeouts}.yaml())
-	}
-	if len(lines) == 0 {
-		return ""
-	}
-	return "chats: {" + strings.Join(lines, ", ") + "}"
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -257,9 +256,6 @@ func (e *Engine) updateCatchUp(pending uint64) {
 		e.checkpointer.trigger() // save now, so that these messages need not be replayed again after a crash
 		e.log.Info("caught up", "sequence", seq, "messages", seq-min(s.replayFrom, seq), "took",
 			time.Since(s.replaySince).Round(time.Millisecond))
-		if lines := e.active.LegacyConfig(e.set); e.freshStart && lines != "" {
-			e.log.Warn(config.LegacyHint, "configuration", lines)
-		}
 	}
 	if s.CaughtUp {
 		s.Phase = PhaseLive

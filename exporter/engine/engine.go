@@ -34,7 +34,6 @@ type Engine struct {
 	reloading        sync.Mutex
 	querying         sync.Mutex // serializes the calls to Check and Peek while the source is open
 	loadErr          error      // why no checkpoint could be loaded; set to nil once the engine recounts the stream instead
-	freshStart       bool       // whether the engine started without a checkpoint
 
 	decoderConfig atomic.Pointer[config.Config] // a copy of e.active that the decoding goroutine can read without the lock
 
@@ -94,10 +93,8 @@ func (e *Engine) restore() error {
 	cp, err := e.store.Load()
 	switch {
 	case errors.Is(err, ErrNoCheckpoint):
-		e.freshStart = true
 		return nil
 	case errors.Is(err, ErrDamaged):
-		e.freshStart = true
 		e.loadErr = err
 		e.log.Error("failed to load any checkpoint", "err", err)
 		return nil

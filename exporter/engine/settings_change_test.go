@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -257,4 +258,15 @@ func TestLegacyStateKeepsMessengerDefaults(t *testing.T) {
 	later, err := r.Reload(configReader(testConfig(), nil), func(config.Config) {})
 	require.NoError(t, err)
 	require.Empty(t, later)
+}
+
+func TestFirstStartWithAMessengerLogsNoWarning(t *testing.T) {
+	t.Parallel()
+	messages := simulatedMessages(10)
+	for i := range messages {
+		messages[i].Data = regexp.MustCompile(`"channel":"\w+"`).ReplaceAll(messages[i].Data, []byte(`"channel":"telegram"`))
+	}
+	r := run(t, testConfig(), newBroker(messages), &memoryStore{})
+	r.waitLive(10)
+	require.NotContains(t, r.log.String(), "level=WARN")
 }

@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input/inputfile"
@@ -32,8 +31,6 @@ type Events struct {
 	CheckCommand  string   // the command line that validates the same input; empty if the exporter itself reads the stream
 	MappingFlags  []string // the shell-quoted flags that give another command the same mapping
 	CheckpointDir string   // holds the checkpoints of the exporter that counts the stream; may be empty
-
-	warnedOfLegacy bool
 }
 
 // Close releases the file, if there is one.
@@ -51,15 +48,6 @@ func (in *Events) WithoutLog() *Events {
 	quiet := *in
 	quiet.Log = slog.New(slog.DiscardHandler)
 	return &quiet
-}
-
-// WarnAboutLegacySettings warns if an exporter that was upgraded from an older release would count chats differently, because it
-// keeps the old settings for messenger channels such as Telegram.
-func (in *Events) WarnAboutLegacySettings(set *collectors.Set) {
-	if lines := in.Config.LegacyConfig(set); lines != "" && !in.IsChatLog() && !in.warnedOfLegacy {
-		in.warnedOfLegacy = true
-		in.Log.Warn(config.LegacyHint+", or set --storage.path to that exporter's data directory", "configuration", lines)
-	}
 }
 
 // Connect returns the stream and a function that closes the connection to it.

@@ -20,9 +20,6 @@ func (in *Events) ReportSource(period report.Period, limits count.StreamOptions)
 		Config: in.Config.KPIs,
 		Run: func(ctx context.Context, set *collectors.Set) (time.Time, error) {
 			read, err := reader.Read(ctx, set, o)
-			if err == nil {
-				reader.WarnAboutLegacySettings(set)
-			}
 			last = read
 			reader = in.WithoutLog() // The report may read the events again, which must not repeat the warnings.
 			return read.Until, err

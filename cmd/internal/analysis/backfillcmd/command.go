@@ -179,7 +179,6 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 	if b.continuesAfterLastEvent() {
 		b.CloseLastChats(set)
 	}
-	b.WarnAboutLegacySettings(set)
 	if bots, _ := set.Bots(); len(bots) == 0 && b.bot+b.channel != "" {
 		return errNoMatch
 	}

@@ -69,7 +69,6 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			rows.HasResponseTimes = in.File.Log.HasResponseTimes
 		}
 		in.CloseLastChats(set)
-		in.WarnAboutLegacySettings(set)
 		known := in.KnownSenders()
 		rows.Senders.Add(known)
 		rows.Finish()
