@@ -18,6 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // atLeafNode returns connections to a hub and its leaf node, which have separate JetStream domains.
@@ -79,9 +80,10 @@ func TestHubStreamIsReadThroughLeafNode(t *testing.T) {
 		r.readUntil(uint64(12 + 2*i))
 		r.requireBodies(0, 12+2*i)
 		require.NoError(t, r.source.Close())
-		for name := range s.ConsumerNames(t.Context()).Name() {
-			require.Fail(t, "consumer is left", name)
-		}
+		proctest.Until(t, "no consumer is left", func() bool { // reopening deletes the previous consumer without waiting
+			info, err := s.Info(t.Context())
+			return err == nil && info.State.Consumers == 0
+		}, nil)
 	}
 }
 
