@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"runtime"
+	"runtime/debug"
 	"runtime/metrics"
 	"strings"
 	"sync"
@@ -73,6 +74,7 @@ func liveHeap() uint64 {
 
 func TestConcurrentLargeRequestsUseBoundedMemory(t *testing.T) {
 	testutil.Slow(t)
+	defer debug.SetGCPercent(debug.SetGCPercent(100)) // the limit applies to the default, and make sets a higher value
 	event := strings.Replace(customEvent, `"paid"`, `"paid","note":"`+strings.Repeat("x", 60<<10)+`"`, 1)
 	spans := func(size, prompt int, inJSON bool) func() io.Reader {
 		return func() io.Reader { return largeTraces(t, size, prompt, inJSON) }
