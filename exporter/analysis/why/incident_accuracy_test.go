@@ -192,20 +192,75 @@ func scoreSeed(t *testing.T, seed uint64, withSteps bool, scores map[string]accu
 	return int(run)
 }
 
+// situation is a kind of bot and its faults, in which a cause is easily confused with a step on the way to a human agent, or with chance.
+type situation struct {
+	name   string
+	kpi    string
+	traits botTraits
+	faults []plannedFault // each fault gets its own bots
+}
+
+var (
+	fraudSurge   = []plannedFault{{"surge", "fraud", ""}}
+	badRelease   = []plannedFault{{"release", "", ""}}
+	commonFaults = []plannedFault{{"release", "", ""}, {"topic", "returns", ""}, {"none", "", ""}}
+)
+
+var situations = []situation{
+	{"fraud comes first", "handover", botTraits{fraud: 0.03}, fraudSurge},
+	{"fraud follows a greeting", "handover", botTraits{fraud: 0.03, greetings: 0.6}, fraudSurge},
+	{"fraud follows a topic in 40% of its chats", "handover", botTraits{fraud: 0.03, fraudLate: 0.4}, fraudSurge},
+	{"fraud follows a topic in 70% of its chats", "handover", botTraits{fraud: 0.03, fraudLate: 0.7}, fraudSurge},
+	{"fraud has most handovers", "handover", botTraits{fraud: 0.16}, fraudSurge},
+	{"fraud gets bad ratings", "csat", botTraits{fraud: 0.16, fraudLate: 0.4}, []plannedFault{{"topic", "fraud", ""}}},
+	{"60% decline an agent", "handover", botTraits{step: "agent", declines: 0.6}, commonFaults},
+	{"60% decline a tool", "handover", botTraits{step: "tool", declines: 0.6}, badRelease},
+	{"60% decline a topic", "handover", botTraits{step: "topic", declines: 0.6}, badRelease},
+	{"a step opens some chats", "handover", botTraits{step: "topic", impatient: 0.03, bypasses: 0.6}, commonFaults},
+	{"unhappy users take an agent", "csat", botTraits{step: "agent", escalates: 0.8}, badRelease},
+	{"unhappy users take a topic", "csat", botTraits{step: "topic", escalates: 0.8}, badRelease},
+	{"8 desktop chats fail by chance", "handover", botTraits{devices: true}, commonFaults},
+	{"a device fails", "handover", botTraits{devices: true}, []plannedFault{{"device", "desktop", ""}}},
+}
+
+// scoreSituations is like scoreSeed for the situations.
+func scoreSituations(t *testing.T, seed uint64, scores map[string]accuracy) int {
+	if seed == 0 {
+		t.Skip("a small sample says little about rare situations; set WHY_SEEDS")
+	}
+	var run uint64
+	for _, s := range situations {
+		for _, fault := range s.faults {
+			for _, strength := range []float64{0.2, 0.4} {
+				run++
+				plan := incidentPlan{faults: []plannedFault{fault}}
+				b := plan.newBot(s.kpi, strength, rand.New(rand.NewPCG(seed, run)))
+				b.botTraits = s.traits
+				scoreBot(t, b, scores, fmt.Sprint("seed ", seed), "situation "+s.name)
+			}
+		}
+	}
+	return int(run)
+}
+
 // WHY_SEEDS selects the whole benchmark. One seed has too few wrong answers to measure their share, so the seeds are added up.
 // The search was tuned on the seeds below 30.
 func TestIncidentsGetTheirCausesWhenTheyOpen(t *testing.T) {
 	testutil.Slow(t)
 	// The bots with steps have only the incidents of handovers and CSAT, and CSAT has few ratings to go by.
 	for name, c := range map[string]struct {
-		withSteps    bool
+		score        func(t *testing.T, seed uint64, scores map[string]accuracy) int
 		namedPercent int
-	}{"plain": {false, 80}, "handover steps": {true, 70}} {
+	}{
+		"plain":          {func(t *testing.T, seed uint64, s map[string]accuracy) int { return scoreSeed(t, seed, false, s) }, 80},
+		"handover steps": {func(t *testing.T, seed uint64, s map[string]accuracy) int { return scoreSeed(t, seed, true, s) }, 70},
+		"situations":     {scoreSituations, 70},
+	} {
 		t.Run(name, func(t *testing.T) {
 			scores := map[string]accuracy{}
 			runs := 0
 			for seed := range strings.SplitSeq(os.Getenv("WHY_SEEDS"), ",") {
-				runs += scoreSeed(t, uint64(number(seed)), c.withSteps, scores)
+				runs += c.score(t, uint64(number(seed)), scores)
 			}
 			for _, group := range slices.Sorted(maps.Keys(scores)) {
 				s := scores[group]

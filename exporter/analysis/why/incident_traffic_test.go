@@ -30,11 +30,25 @@ type troubledBot struct {
 	onset    time.Time
 	releases []time.Time
 	silent   float64 // the share of the chats in which the user never writes
-	step     string  // the dimension of a step on the way to a human agent, or empty if there is none
-	declines float64 // the share of the users who take that step, but then want no handover
+	botTraits
 
-	chats   int
-	pending []*event.Event
+	chats        int
+	unluckyChats int // see applyFault
+	pending      []*event.Event
+}
+
+// botTraits are the optional properties of a troubledBot.
+type botTraits struct {
+	step      string  // the dimension of a step on the way to a human agent, or empty if there is none
+	declines  float64 // the share of the users who take that step, but then want no handover
+	bypasses  float64 // the share of the handovers that happen without that step
+	impatient float64 // the share of the chats that begin with that step, if it is a topic
+	escalates float64 // if set, unhappy users take that step only during a fault, and with this probability
+
+	fraud     float64 // the usual share of the topic "fraud", which needs a human agent
+	fraudLate float64 // the share of that topic's chats that begin with another topic
+	greetings float64 // the share of the chats that begin with the topic "greeting"
+	devices   bool    // the chats have a device
 }
 
 var (
@@ -54,6 +68,9 @@ var stepEvents = map[string]event.Event{
 }
 
 func (b *troubledBot) chance(p float64) bool { return b.rng.Float64() < p }
+
+// optionalChance is like chance, but draws no random number for a trait that the bot lacks, so that its other traffic stays the same.
+func (b *troubledBot) optionalChance(p float64) bool { return p > 0 && b.chance(p) }
 
 // pick returns an index with the given probabilities, or else the index after the last.
 func (b *troubledBot) pick(shares ...float64) int {
@@ -89,20 +106,48 @@ func (b *troubledBot) planChat(at time.Time) plannedChat {
 	if b.chance(0.02) {
 		chat["error"] = "timeout"
 	}
+	if b.optionalChance(b.fraud) {
+		b.reportFraud(chat)
+	}
+	if b.devices {
+		chat["device"] = []string{"desktop", "mobile"}[b.pick(0.4)]
+	}
 	return chat
+}
+
+// reportFraud gives a chat the topic "fraud", which shares its agent and its tool with other topics.
+func (b *troubledBot) reportFraud(chat plannedChat) {
+	if chat["topic"] != "fraud" && b.optionalChance(b.fraudLate) {
+		chat["earlier topic"] = chat["topic"]
+	}
+	chat["topic"] = "fraud"
+	if b.chance(0.75) {
+		chat["agent"] = "Sales"
+	}
+	if chat["tool"] != "" && b.chance(0.75) {
+		chat["tool"] = "search"
+	}
 }
 
 // applyFault changes a chat, and returns the probability that the fault spoils it.
 func (b *troubledBot) applyFault(f plannedFault, chat plannedChat) float64 {
+	const unluckyStreak = 8
 	concentrated := min(0.95, 3*b.strength)
 	switch {
 	case f.channel != "" && f.channel != chat["channel"]:
+	case f.kind != "device" && chat["device"] == "desktop" && chat["channel"] == "web" && b.unluckyChats < unluckyStreak:
+		// Chance alone produces such a streak too rarely for a benchmark.
+		b.unluckyChats++
+		return 1
 	case f.kind == "none", f.kind == "release":
 		return b.strength
 	case f.kind == "canary" && b.chance(0.3):
 		chat["version"] = f.value
 		return concentrated
 	case f.kind == "surge" && b.chance(1.5*b.strength):
+		if f.value == "fraud" {
+			b.reportFraud(chat)
+		}
 		chat["topic"] = f.value
 	case f.kind == "errors" && chat["tool"] == f.value && b.chance(0.9):
 		chat["error"] = "timeout"
@@ -111,6 +156,17 @@ func (b *troubledBot) applyFault(f plannedFault, chat plannedChat) float64 {
 		return concentrated
 	}
 	return 0
+}
+
+func usualRate(kpi, topic string) float64 {
+	switch {
+	case topic != "fraud":
+		return usualRates[kpi] * []float64{0.6, 1.2, 1.4, 1, 0.7, 5}[slices.Index(botTopics, topic)]
+	case kpi == "handover":
+		return 0.8
+	default:
+		return usualRates[kpi]
+	}
 }
 
 func (b *troubledBot) addChat(at time.Time) {
@@ -122,8 +178,7 @@ func (b *troubledBot) addChat(at time.Time) {
 		}
 	}
 	fails := func(kpi string) bool {
-		rate := usualRates[kpi] * []float64{0.6, 1.2, 1.4, 1, 0.7, 5}[slices.Index(botTopics, chat["topic"])]
-		return b.chance(rate) || kpi == b.kpi && b.chance(harm)
+		return b.chance(usualRate(kpi, chat["topic"])) || kpi == b.kpi && b.chance(harm)
 	}
 	b.chats++
 	id, user := "chat-"+strconv.Itoa(b.chats), "user-"+strconv.Itoa(b.rng.IntN(8000))
@@ -133,6 +188,7 @@ func (b *troubledBot) addChat(at time.Time) {
 		e.Source, e.ID = "backend", strconv.FormatInt(e.Time, 36)
 		e.Bot, e.Channel, e.Chat, e.User = "shop", chat["channel"], id, user
 		e.Version, e.Segment = chat["version"], chat["segment"]
+		e.Device = chat["device"]
 		b.pending = append(b.pending, &e)
 	}
 	send(1, event.Event{Kind: event.ChatStarted})
@@ -140,6 +196,23 @@ func (b *troubledBot) addChat(at time.Time) {
 		return
 	}
 	agent := event.Agent{ID: chat["agent"], Kind: event.KindAgent}
+	exchange := func(topic string) {
+		send(20, event.Event{Kind: event.MessageUser, Input: event.InputText, Topic: topic})
+		send(1, event.Event{Kind: event.MessageBot, Message: id + "-" + topic, Agent: agent})
+	}
+	if b.optionalChance(b.greetings) {
+		exchange("greeting")
+	}
+	if b.optionalChance(b.impatient) {
+		exchange(stepEvents[b.step].Topic)
+		send(30, event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover})
+		send(60, event.Event{Kind: event.HandoverAccepted})
+		send(60, event.Event{Kind: event.ChatEnded})
+		return
+	}
+	if chat["earlier topic"] != "" {
+		exchange(chat["earlier topic"])
+	}
 	for turn := range 1 + b.rng.IntN(2) {
 		send(40, event.Event{Kind: event.MessageUser, Input: event.InputText, Topic: chat["topic"]})
 		send(1, event.Event{Kind: event.LLMCalled, Operation: event.OperationChat, Provider: "acme", Model: chat["model"], Agent: agent})
@@ -161,9 +234,13 @@ func (b *troubledBot) addChat(at time.Time) {
 	if b.step != "" {
 		// Users with a bad experience often ask for a human agent, and users who ask are harder to please.
 		isUnhappy = fails("csat")
-		wantsHuman = wantsHuman || isUnhappy && b.chance(0.3)
-		isUnhappy = isUnhappy || wantsHuman && b.chance(0.3)
-		if wantsHuman {
+		if b.escalates == 0 {
+			wantsHuman = wantsHuman || isUnhappy && b.chance(0.3)
+			isUnhappy = isUnhappy || wantsHuman && b.chance(0.3)
+		} else if isUnhappy && harm > 0 {
+			wantsHuman = wantsHuman || b.chance(b.escalates)
+		}
+		if wantsHuman && !b.optionalChance(b.bypasses) {
 			send(20, stepEvents[b.step])
 			send(1, event.Event{Kind: event.MessageBot, Message: id + "-offer", Agent: cmp.Or(stepEvents[b.step].Agent, agent)})
 			wantsHuman = !b.chance(b.declines)
