@@ -12,7 +12,7 @@ type Status string
 
 // The statuses. Their values appear in the JSON output.
 const (
-	Affected   Status = "affected"   // the failure rate clearly rose
+	Affected   Status = "affected"   // the failure rate clearly rose, or a group that fails often clearly grew
 	Unaffected Status = "unaffected" // the failure rate clearly did not rise as it did elsewhere
 	Unclear    Status = "unclear"    // there are too few cases to tell
 )
@@ -27,9 +27,10 @@ const (
 
 // Group is the chats, replies or calls that have one attribute, such as a particular bot.
 type Group struct {
-	Name        string
-	Status      Status
-	Now, Before Share
+	Name          string
+	Status        Status
+	Now, Before   Share
+	ExpectedCases int // nonzero only if the group is affected because it grew; see Cause.ExpectedCases
 }
 
 // Breakdown lists the groups of one dimension. Affected groups come first and unclear groups last, each ordered by size.
@@ -48,14 +49,24 @@ func (b Breakdown) Count(status Status) (n int) {
 	return n
 }
 
+// hasRisen reports whether a failure rate is clearly higher than before.
+func hasRisen(now, before tally) bool {
+	rose := now.bad > now.all*before.rate() && now.odds() > minOddsRatio*before.odds()
+	return rose && now.all >= minBad && differenceScore(now, before) >= minGroupScore
+}
+
+// hasGrown reports whether a group has a clearly larger share of the traffic than before.
+func hasGrown(now, before, allNow, allBefore tally) bool {
+	return hasRisen(tally{all: allNow.all, bad: now.all}, tally{all: allBefore.all, bad: before.all})
+}
+
 // classify returns the status of a group, given the counts of the group and of the traffic that got worse. For an unaffected group,
 // it also returns the evidence that the group is doing better than that traffic would suggest.
 func classify(now, before, allNow, allBefore tally) (Status, float64) {
 	if before.all < minCases { // A new group has no rate of its own to compare with.
 		before = allBefore
 	}
-	rose := now.bad > now.all*before.rate() && now.odds() > minOddsRatio*before.odds()
-	if rose && now.all >= minBad && differenceScore(now, before) >= minGroupScore {
+	if hasRisen(now, before) {
 		return Affected, 0
 	}
 	// A fault can multiply the odds of failure, or make a fixed share of the successes fail. Expect the smaller of the two effects.
@@ -120,7 +131,7 @@ func (s *sample) ruledOut(from int) (list []chats.Dimension) {
 }
 
 // breakdowns says who is affected by a rise that began at the given index. It lists the bots and the channels if there are several,
-// and each other dimension that has both affected and clearly unaffected values.
+// each other dimension that has both affected and clearly unaffected values, and the topics if only their mix got worse.
 func (s *sample) breakdowns(from int) (list []Breakdown) {
 	groups := make([]Group, len(s.values))
 	for i := range s.cases {
@@ -143,6 +154,11 @@ func (s *sample) breakdowns(from int) (list []Breakdown) {
 			if g := groups[n]; value.Dimension == dimension && value.Error == "" && g.Now.All > 0 {
 				g.Name = value.Name
 				g.Status, _ = classify(now[n], before[n], allNow, allBefore)
+				failsOften := hasRisen(now[n], allBefore.minus(before[n]))
+				if g.Status != Affected && failsOften && hasGrown(now[n], before[n], allNow, allBefore) {
+					g.Status = Affected
+					g.ExpectedCases = max(1, s.expectedCases(g.Before, from))
+				}
 				if g.Status == Unaffected {
 					unaffected = append(unaffected, candidate{factors: []uint32{uint32(n)}})
 				}
@@ -152,7 +168,9 @@ func (s *sample) breakdowns(from int) (list []Breakdown) {
 		if len(b.Groups) < 2 {
 			continue
 		}
-		if dimension > chats.Channel {
+		rateRose := slices.ContainsFunc(b.Groups, func(g Group) bool { return g.Status == Affected && g.ExpectedCases == 0 })
+		isTopicSurge := dimension == chats.Topic && b.Count(Affected) > 0 && !rateRose
+		if dimension > chats.Channel && !isTopicSurge {
 			if b.Count(Affected) == 0 || !s.addsContrast(unaffected, listed, from) {
 				continue
 			}

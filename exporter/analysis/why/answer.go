@@ -254,7 +254,7 @@ func (s *sample) describe(f finding, from, until time.Time) Answer {
 		cause := Cause{Values: s.attributes(found), Share: share(now, found), Before: share(before, found), Chats: exampleChats(now, found)}
 		cause.found = found
 		if was := cause.Before; found.factors != nil && was.All > 0 && !cause.clearlyWorseThan(was) {
-			cause.ExpectedCases = int(math.Round(float64(was.All) / float64(len(before)) * float64(len(now))))
+			cause.ExpectedCases = s.expectedCases(was, at)
 		}
 		if found.factors == nil {
 			cause.RuledOut = s.ruledOut(at)
@@ -271,6 +271,11 @@ func (s *sample) describe(f finding, from, until time.Time) Answer {
 		a.MayBeOlder = s.startsLastPeriod(at)
 	}
 	return a
+}
+
+// expectedCases returns how many cases a group would have in s.cases[from:] if its share of the traffic had stayed the same.
+func (s *sample) expectedCases(before Share, from int) int {
+	return int(math.Round(float64(before.All) / float64(from) * float64(len(s.cases)-from)))
 }
 
 // startsLastPeriod reports whether an onset directly follows the last gap in the cases. The onset is only an estimate, so it allows for

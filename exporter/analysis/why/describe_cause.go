@@ -28,10 +28,14 @@ func DescribeCause(question *Question, c *Cause, onlySegments bool) []string {
 	}
 	lines := []string{heading, fmt.Sprintf("%s, compared with %.0f%% before.", rate, c.Before.Percent())}
 	if c.ExpectedCases > 0 {
-		lines = append(lines, fmt.Sprintf("  The rate is not much higher, but the number of %s rose from the usual %d to %d.",
-			cases, c.ExpectedCases, c.All))
+		lines = append(lines, "  "+DescribeGrowth(cases, c.ExpectedCases, c.All))
 	}
 	return lines
+}
+
+// DescribeGrowth returns the sentence about cases that became more frequent, although their failure rate did not clearly rise.
+func DescribeGrowth(cases string, expected, actual int) string {
+	return fmt.Sprintf("The rate is not much higher, but the number of %s rose from the usual %d to %d.", cases, expected, actual)
 }
 
 // describeRuledOut returns the heading for a rise in which no attribute stands out.

@@ -62,6 +62,9 @@ func describeBreakdowns(question *why.Question, breakdowns []why.Breakdown) (lin
 			for _, g := range groups[:min(len(groups), maxGroupLines)] {
 				lines = append(lines, fmt.Sprintf("  %s: %.0f%% of %s%s", chats.DimensionValue{Dimension: b.Dimension, Name: g.Name}.Quoted(),
 					g.Now.Percent(), why.CountCases(g.Now.All, question.Cases), comparedWith(g.Before)))
+				if g.ExpectedCases > 0 {
+					lines = append(lines, "    "+why.DescribeGrowth(question.Cases, g.ExpectedCases, g.Now.All))
+				}
 			}
 			if more := len(groups) - maxGroupLines; more > 0 {
 				lines = append(lines, fmt.Sprintf("  To see %d more, use --format=json.", more))

@@ -65,6 +65,46 @@ Check what only the affected groups have in common`)
 		"current":{"affected":8,"total":160,"rate":0.05},"before":{"affected":24,"total":480,"rate":0.05}}`, string(endings[2]))
 }
 
+func TestWhyListsASurgeOfHandoversAsAffected(t *testing.T) {
+	// The topic "fraud" has so many of the handovers that it is taken for a handover step. The topic "sale" grows too, but harmlessly.
+	topics := []struct {
+		name          string
+		before, since int // chats per hour
+		handovers     int // of every 20 chats
+	}{{"fraud", 40, 240, 16}, {"orders", 100, 100, 1}, {"sale", 20, 120, 1}}
+	var script analysistest.Script
+	for hour := range 5 {
+		for _, topic := range topics {
+			count := topic.before
+			if hour == 4 {
+				count = topic.since
+			}
+			for i := range count {
+				at := analysistest.ScriptStart.Add(time.Duration(hour)*time.Hour + time.Duration(i)*time.Hour/time.Duration(count))
+				id := fmt.Sprint(topic.name, hour, i)
+				script.Event(at, id, id, "message.user", fmt.Sprintf(`,"topic":%q`, topic.name))
+				if i%20 < topic.handovers {
+					script.Event(at, id, id, "handover.requested", `,"via":"takeover"`)
+				}
+			}
+		}
+	}
+	args := []string{"BotHandoverRateHigh", "--from=2025-12-01T04:00:00Z"}
+	require.Contains(t, commandtest.ScriptOutput(t, &script, Command, args...), `
+Affected:
+  topic "fraud": 80% of 240 chats, compared with 80% before.
+    The rate is not much higher, but the number of chats rose from the usual 115 to 240.
+Not affected:
+  topic "orders": 5% of 100 chats, compared with 5% before.
+Too few chats to tell:
+  topic "sale": 5% of 120 chats, compared with 5% before.
+`)
+	var groups []json.RawMessage
+	require.NoError(t, json.Unmarshal(jsonOutput(t, &script, args...)["groups"], &groups))
+	require.JSONEq(t, `{"dimension":"topic","name":"fraud","status":"affected","current":{"affected":192,"total":240,"rate":0.8},
+		"before":{"affected":128,"total":160,"rate":0.8},"expected_total":115}`, string(groups[0]))
+}
+
 func TestWhySaysAllBotsOnlyIfEachIsAffected(t *testing.T) {
 	var script analysistest.Script
 	for i := range 400 {

@@ -49,6 +49,7 @@ type groupJSON struct {
 	Dimension string `json:"dimension"`
 	Name      string `json:"name"`
 	changeJSON
+	ExpectedTotal int `json:"expected_total,omitempty"` // present if the group is affected because it grew
 }
 
 type endingJSON struct {
@@ -183,7 +184,7 @@ func (r *result) addDetailsJSON(doc *resultJSON) {
 	}
 	for _, b := range r.Breakdowns {
 		for _, g := range b.Groups {
-			doc.Groups = append(doc.Groups, groupJSON{b.Dimension.String(), g.Name, newChangeJSON(&g)})
+			doc.Groups = append(doc.Groups, groupJSON{b.Dimension.String(), g.Name, newChangeJSON(&g), g.ExpectedCases})
 		}
 	}
 	for _, e := range r.Endings {
