@@ -11,11 +11,17 @@ import (
 // Unhappy users take that way whatever has gone wrong, so more traffic there is a symptom. A step is a cause only if its own
 // failure rate rises.
 //
-// Some subjects, such as a fraud report, always need a human agent too. Such a subject is no step if most handovers happen without it.
+// Some subjects, such as a fraud report, always need a human agent too. Such a subject is no step if most handovers happen without it, or
+// if more chats begin with it.
 
 const (
 	// minStepShare is the share of a step's chats that have a handover request. It allows for users who decline or leave.
 	minStepShare = 0.5
+	// For an offer (see isOffer), that share must only reach minOfferShare, and minOfferRatio times the share of the other chats.
+	minOfferShare, minOfferRatio = 0.15, 6
+	// mainWayShare is the share of all handovers from which a step needs no further evidence. It may even be the first topic of its
+	// chats, because some bots report only one topic per chat, which a request for a human agent replaces.
+	mainWayShare = 0.75
 	// minRouteLength is the number of agents or tools that chats need on average to tell a subject from a step.
 	minRouteLength = 0.5
 )
@@ -23,10 +29,13 @@ const (
 // findHandoverSteps returns the IDs of the attributes that were handover steps in s.cases[:end].
 func (s *sample) findHandoverSteps(end int) (ids []int) {
 	requests := make([]Share, len(s.values))
-	var all Share
+	var all, engaged Share
 	for i := range end {
 		in := &s.cases[i]
 		all.add(in.hasRequest)
+		if s.isEngaged(in) {
+			engaged.add(in.hasRequest)
+		}
 		for _, n := range in.factors {
 			requests[n].add(in.hasRequest)
 		}
@@ -39,7 +48,14 @@ func (s *sample) findHandoverSteps(end int) (ids []int) {
 		others := Share{Bad: all.Bad - own.Bad, All: all.All - own.All}
 		// If a bot hands over most of its chats, that says nothing about one attribute.
 		leadsToHuman := own.Percent() >= max(100*minStepShare, 2*others.Percent())
-		if leadsToHuman {
+		mayBeStep := leadsToHuman || isOffer(own, engaged) && !s.isSubject(n, end)
+		isMainWay := float64(own.Bad) >= mainWayShare*float64(all.Bad)
+		switch {
+		case !mayBeStep:
+		case leadsToHuman && isMainWay, s.othersHandOverMore(n, end, others):
+			ids = append(ids, n)
+		case s.opensMoreChats(n, end): // a surge of a subject
+		case leadsToHuman, isMainWay:
 			ids = append(ids, n)
 		}
 	}
@@ -50,6 +66,50 @@ func (s *sample) findHandoverSteps(end int) (ids []int) {
 		}
 	}
 	return ids
+}
+
+// isOffer reports whether a minority of the chats with a user message has most of their handovers. That is true of an offer of a human
+// agent even if most users decline it.
+func isOffer(own, engaged Share) bool {
+	others := Share{Bad: engaged.Bad - own.Bad, All: engaged.All - own.All}
+	hasMostHandovers := own.Bad >= max(minBad, others.Bad)
+	return hasMostHandovers && own.All < others.All && own.Percent() >= max(100*minOfferShare, minOfferRatio*others.Percent())
+}
+
+// othersHandOverMore reports whether the handovers of the chats without an attribute rose too, which points to a fault elsewhere.
+func (s *sample) othersHandOverMore(n, from int, before Share) bool {
+	var now Share
+	for _, in := range s.cases[from:] {
+		if !slices.Contains(in.factors, uint32(n)) {
+			now.add(in.hasRequest)
+		}
+	}
+	return hasRisen(now.tally(), before.tally())
+}
+
+// opensMoreChats reports whether more chats begin with a topic. A fault cannot cause that, because those users have not met it yet.
+func (s *sample) opensMoreChats(n, from int) bool {
+	_, allNow := s.count(from, len(s.cases), nil)
+	_, allBefore := s.count(0, from, nil)
+	now, before := s.countOpenings(n, from)
+	return hasGrown(now, before, allNow, allBefore)
+}
+
+// countOpenings tallies the chats that begin with a topic, since and before an index. It skips as many topics as the other chats with
+// a handover have before their last topic, such as a greeting. Users do not choose an agent or a tool, so their tallies are zero.
+func (s *sample) countOpenings(n, from int) (now, before tally) {
+	var usual meanCount
+	for _, in := range s.cases[:from] {
+		if in.hasRequest && !slices.Contains(in.factors, uint32(n)) {
+			usual.add(s.position(&in, n))
+		}
+	}
+	opens := func(in *judgedCase) bool {
+		return s.values[n].Dimension == chats.Topic && s.position(in, n) < max(1, int(usual.mean()))
+	}
+	eachNow, _ := s.count(from, len(s.cases), opens)
+	eachBefore, _ := s.count(0, from, opens)
+	return eachNow[n], eachBefore[n]
 }
 
 // handoversWithPeers returns the handovers of a subject. For an agent or a tool, it adds those of the others in the list, because a
@@ -91,15 +151,7 @@ func (s *sample) isSubject(n, from int) bool {
 	var own, contained, handedOver meanCount
 	for i := from; i < len(s.cases); i++ {
 		in := &s.cases[i]
-		earlier := 0
-		for _, id := range in.route.factors {
-			if int(id) == n {
-				break
-			}
-			if s.values[id].Dimension == dimension {
-				earlier++
-			}
-		}
+		earlier := s.position(in, n)
 		switch {
 		case slices.Contains(in.factors, uint32(n)):
 			own.add(earlier)
@@ -117,6 +169,19 @@ func (s *sample) isSubject(n, from int) bool {
 		return false
 	}
 	return own.mean() <= usual-mostCases*min(usual, 1)
+}
+
+// position returns how many attributes of the same dimension precede an attribute in a chat, or their total if the chat lacks it.
+func (s *sample) position(in *judgedCase, n int) (earlier int) {
+	for _, id := range in.route.factors {
+		if int(id) == n {
+			break
+		}
+		if s.values[id].Dimension == s.values[n].Dimension {
+			earlier++
+		}
+	}
+	return earlier
 }
 
 type meanCount struct{ sum, cases int }

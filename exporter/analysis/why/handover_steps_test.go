@@ -1,6 +1,7 @@
 package why
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -86,6 +87,85 @@ func TestSurgeOfAHardSubjectIsACause(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			traffic := strings.NewReplacer("USUAL", c.usual, "HARD", c.hard).Replace(usual)
 			cases, _ := explainExample(t, "Chat handover rate --from=8"+traffic+c.more)
+			assert.Equal(t, c.want, cases.Summarize("web", hour("8"), hour("10")).Name)
+		})
+	}
+}
+
+func TestSurgeOfATopicIsACauseIfMoreChatsBeginWithIt(t *testing.T) {
+	const orders = "0-10 600 ask:orders reply\n0-10 60 ask:orders reply handover\n"
+	// fraud returns chats that begin with the topic and chats in which it comes second. Four in five have a handover.
+	fraud := func(hours string, first, second int) string {
+		return fmt.Sprintf(`%[1]s %[2]d ask:fraud reply handover
+%[1]s %[3]d ask:fraud reply
+%[1]s %[4]d ask:orders reply ask:fraud reply handover
+%[1]s %[5]d ask:orders reply ask:fraud reply
+`, hours, first*4/5, first/5, second*4/5, second/5)
+	}
+	greeted := func(traffic string) string {
+		return strings.NewReplacer("0 ask:", "0 ask:hello reply ask:", "5 ask:", "5 ask:hello reply ask:").Replace(traffic)
+	}
+	const othersRise = "8-10 25 ask:orders reply handover"
+	for name, c := range map[string]struct{ traffic, want string }{
+		"second in 40% of its chats":     {orders + fraud("0-8", 15, 10) + fraud("8-10", 45, 30), `topic "fraud"`},
+		"second in 80% of its chats":     {orders + fraud("0-8", 5, 20) + fraud("8-10", 15, 60), `topic "fraud"`},
+		"after a greeting and a topic":   {greeted(orders + fraud("0-8", 25, 25) + fraud("8-10", 50, 50)), `topic "fraud"`},
+		"most handovers":                 {orders + fraud("0-8", 125, 0) + fraud("8-10", 125, 0), `topic "fraud"`},
+		"most handovers, often second":   {orders + fraud("0-8", 75, 50) + fraud("8-10", 75, 50), `topic "fraud"`},
+		"only the later mentions surge":  {orders + fraud("0-8", 20, 10) + fraud("8-10", 5, 60), ""},
+		"the other handovers rise too":   {orders + fraud("0-8", 125, 0) + fraud("8-10", 100, 0) + othersRise, ""},
+		"nearly all handovers":           {orders + fraud("0-8", 250, 0) + fraud("8-10", 250, 0), ""},
+		"always second after a greeting": {greeted(orders + fraud("0-8", 0, 25) + fraud("8-10", 0, 75)), ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cases, _ := explainExample(t, "Chat handover rate --from=8\n"+c.traffic)
+			assert.Equal(t, c.want, cases.Summarize("web", hour("8"), hour("10")).Name)
+		})
+	}
+}
+
+func TestOfferThatMostUsersDeclineIsNoCause(t *testing.T) {
+	const traffic = `Chat handover rate --from=8
+0-8 400 version=1 ask:a agent:shop tool:orders reply
+0-8 60 version=1 ask:a agent:shop tool:orders reply STEP reply
+0-8 40 version=1 ask:a agent:shop tool:orders reply STEP reply handover
+8-10 40 version=2 ask:a agent:shop tool:orders reply
+8-10 60 version=2 ask:a agent:shop tool:orders reply STEP reply
+8-10 40 version=2 ask:a agent:shop tool:orders reply STEP reply handover`
+	const bypassed = `
+0-8 16 version=1 ask:a agent:shop tool:orders reply handover
+8-10 7 version=2 ask:a agent:shop tool:orders reply handover`
+	for name, c := range map[string]struct{ step, more string }{
+		"an agent":                 {"agent:handover", ""},
+		"a tool":                   {"tool:transfer", ""},
+		"a topic":                  {"ask:human", ""},
+		"some handovers bypass it": {"agent:handover", bypassed},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cases, _ := explainExample(t, strings.ReplaceAll(traffic, "STEP", c.step)+c.more)
+			assert.Regexp(t, `^version "2"`, cases.Summarize("web", hour("8"), hour("10")).Name)
+		})
+	}
+}
+
+func TestAttributeWithMostHandoversNeedNotBeAnOffer(t *testing.T) {
+	const traffic = `Chat handover rate --from=8
+0-10 400 ask USUAL reply
+0-8 60 ask HARD reply
+0-8 40 ask HARD reply handover
+8-10 120 ask HARD reply
+8-10 80 ask HARD reply handover
+`
+	for name, c := range map[string]struct{ usual, hard, more, want string }{
+		"a subject":              {"agent:orders", "agent:claims", "", `agent "claims"`},
+		"other ways to a human":  {"", "tool:claims", "0-10 25 ask handover", `tool "claims"`},
+		"most users never write": {"", "tool:claims", "0-10 1000 start\n0-8 40 ask handover\n8-10 25 ask handover", `tool "claims"`},
+		"a topic that is often second": {"ask:a", "ask:claims", `0-10 800 ask:a reply
+0-8 40 ask:a reply ask:claims
+8-10 80 ask:a reply ask:claims`, `topic "claims"`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cases, _ := explainExample(t, strings.NewReplacer("USUAL", c.usual, "HARD", c.hard).Replace(traffic)+c.more)
 			assert.Equal(t, c.want, cases.Summarize("web", hour("8"), hour("10")).Name)
 		})
 	}
