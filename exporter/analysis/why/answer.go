@@ -138,6 +138,7 @@ func (c *Cases) compare(cases []judgedCase, from, until time.Time) Answer {
 	if !s.calls {
 		s.universal = s.findUniversal(c.question.perTurn)
 	}
+	s.surveys = c.question.surveys
 	s.hasStart = !from.IsZero()
 	s.isOneOfMany = c.isOneOfMany
 	s.ownPastOnly = c.looksForSegment()

@@ -50,6 +50,8 @@ type Question struct {
 	abandonment bool
 	// ratings is true if the cases depend on ratings or evaluations, which can arrive or change long after their chat has ended.
 	ratings bool
+	// surveys is true if the cases are ratings of whole chats, which cannot tell a bad handover from the problem that led to it.
+	surveys bool
 	// ServiceDesk is true if the outcome depends on the human agents rather than on the bot.
 	ServiceDesk bool
 	// AboutSegment is true if the alert compares a segment with its own past.

@@ -22,6 +22,8 @@ const (
 	// mainWayShare is the share of all handovers from which a step needs no further evidence. It may even be the first topic of its
 	// chats, because some bots report only one topic per chat, which a request for a human agent replaces.
 	mainWayShare = 0.75
+	// minOpeningShare is the share of a topic's chats that must begin with it for the topic to be a possible subject.
+	minOpeningShare = 0.2
 	// minRouteLength is the number of agents or tools that chats need on average to tell a subject from a step.
 	minRouteLength = 0.5
 )
@@ -93,6 +95,16 @@ func (s *sample) opensMoreChats(n, from int) bool {
 	_, allBefore := s.count(0, from, nil)
 	now, before := s.countOpenings(n, from)
 	return hasGrown(now, before, allNow, allBefore)
+}
+
+// hasOwnRatings reports whether the ratings of a step say something about the step. Usually, they only show that unhappy users take it.
+// The exception is a possible subject, such as a topic with which many chats begin and which has no more users than usual.
+func (s *sample) hasOwnRatings(n, from int) bool {
+	now, allNow := s.count(from, len(s.cases), nil)
+	before, allBefore := s.count(0, from, nil)
+	_, openings := s.countOpenings(n, from)
+	opensChats := openings.all >= minOpeningShare*before[n].all
+	return s.isSubject(n, from) || opensChats && !hasGrown(now[n], before[n], allNow, allBefore)
 }
 
 // countOpenings tallies the chats that begin with a topic, since and before an index. It skips as many topics as the other chats with

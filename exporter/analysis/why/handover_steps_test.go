@@ -170,3 +170,39 @@ func TestAttributeWithMostHandoversNeedNotBeAnOffer(t *testing.T) {
 		})
 	}
 }
+
+func TestStepIsNoCauseOfLowCSATBecauseUnhappyUsersTakeIt(t *testing.T) {
+	const traffic = `CSAT score --from=8
+0-8 400 version=1 ask:a agent:shop reply csat:5
+0-8 40 version=1 ask:a agent:shop reply csat:2
+0-8 40 version=1 ask:a agent:shop reply STEP reply handover csat:5
+0-8 20 version=1 STEP reply handover csat:5
+8-10 70 version=2 ask:a agent:shop reply csat:5
+8-10 10 version=2 ask:a agent:shop reply csat:2
+8-10 40 version=2 ask:a agent:shop reply STEP reply handover csat:2
+8-10 5 version=2 STEP reply handover csat:5`
+	for _, step := range []string{"agent:handover", "tool:transfer", "ask:human"} {
+		t.Run(step, func(t *testing.T) {
+			cases, _ := explainExample(t, strings.ReplaceAll(traffic, "STEP", step))
+			assert.Regexp(t, `^version "2"`, cases.Summarize("web", hour("8"), hour("10")).Name)
+		})
+	}
+}
+
+func TestSubjectThatNeedsAHumanCanBeTheCauseOfLowCSAT(t *testing.T) {
+	const traffic = `CSAT score --from=8
+0-10 500 ask:a agent:shop reply csat:5
+0-8 40 FIRST reply handover csat:5
+0-8 40 SECOND reply handover csat:5
+8-10 10 FIRST reply handover csat:1
+8-10 10 SECOND reply handover csat:1`
+	for name, c := range map[string]struct{ first, second, want string }{
+		"an agent":                     {"ask:a agent:fraud", "ask:a agent:fraud", `agent "fraud"`},
+		"a topic that is often second": {"ask:fraud agent:shop", "ask:a agent:shop reply ask:fraud", `topic "fraud"`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cases, _ := explainExample(t, strings.NewReplacer("FIRST", c.first, "SECOND", c.second).Replace(traffic))
+			assert.Equal(t, c.want, cases.Summarize("web", hour("8"), hour("10")).Name)
+		})
+	}
+}

@@ -63,7 +63,7 @@ var questions = []Question{
 	},
 	{
 		names: []string{"BotCSATLow", "BotCSATDropped", "Satisfaction rate", "CSAT score"}, Cases: "CSAT ratings",
-		measure: chats.KPIOf("satisfaction", "CSAT score"), ratings: true,
+		measure: chats.KPIOf("satisfaction", "CSAT score"), ratings: true, surveys: true,
 		fixed: []criterion{
 			{"were 3 or lower on the 5-point scale", func(score float32) bool { return score <= 3 }},
 			{"were 4 or lower on the 5-point scale", func(score float32) bool { return score <= 4 }},

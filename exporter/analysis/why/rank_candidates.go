@@ -142,6 +142,9 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 			continue
 		}
 		tried++
+		if s.surveys && slices.Contains(all.steps, n) && !s.hasOwnRatings(n, from) {
+			continue
+		}
 		if score := s.attributeScore(n, now[n], before[n], all); score > 0 {
 			singles = append(singles, candidate{factors: []uint32{uint32(n)}, score: score})
 		}

@@ -22,6 +22,7 @@ type sample struct {
 	values      []chats.DimensionValue
 	calls       bool  // LLM or tool calls are analyzed, so a model or tool can be the cause even if every call uses it
 	universal   []int // see findUniversal
+	surveys     bool  // see Question
 	hasStart    bool  // the start of the problem is given, so it is known that there is a problem
 	isOneOfMany bool  // see Cases
 	// ownPastOnly is true if a segment may be named only because its own failure rate rose, and not because its traffic grew.
