@@ -90,6 +90,7 @@ func cohortEvents(t *testing.T, line string) (list []*event.Event) {
 		e.Bot, e.Channel = with["bot"], with["channel"]
 		e.Topic = cmp.Or(e.Topic, with["topic"])
 		e.Segment, e.Language = with["segment"], with["language"]
+		e.Device = with["device"]
 		script = append(script, e)
 	}
 	count := time.Duration(number(words[1]))

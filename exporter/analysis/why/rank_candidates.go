@@ -29,6 +29,9 @@ const (
 	// minBadSinceStart failures replace minCases if the start is given. A severe incident opens after so few chats that a broader
 	// attribute would otherwise get the blame, such as the agent of a broken topic.
 	minBadSinceStart = 6
+	// minDeviceCases applies to a device instead. A device has so large a share of the chats that in a severe incident, its first few
+	// chats can all fail by chance.
+	minDeviceCases = 20
 	// clearLead is the additional evidence that an attribute needs to appear in a notification, which has no figures to judge it by.
 	// It also applies to an attribute with fewer than minCases cases, and if each channel is searched alone.
 	clearLead = 1.5
@@ -203,7 +206,7 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 		}
 	}
 	best.isNarrow = s.attributes(best).isSpecific() && s.leadOverChannels(best, singles, bar) < clearMargin
-	if best.isNarrow && now[best.factors[0]].all < minCases {
+	if best.isNarrow && now[best.factors[0]].all < minCases || s.isRareDevice(best, from, keep) {
 		best = overall
 	}
 	if best.factors == nil {
@@ -215,6 +218,15 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 	}
 	s.addEquivalents(&best, from, keep)
 	return best
+}
+
+// isRareDevice reports whether the most specific attribute of a cause is a device, and the cause has fewer than minDeviceCases cases.
+func (s *sample) isRareDevice(c candidate, from int, keep func(*judgedCase) bool) bool {
+	if c.factors == nil || s.attributes(c)[0].Dimension != chats.Device {
+		return false
+	}
+	_, matching := s.countPairs(from, len(s.cases), keep, c)
+	return matching.all < minDeviceCases
 }
 
 // leadOverChannels returns by how much the best of the sorted single attributes, or else the cause c, beats the score of

@@ -83,6 +83,28 @@ func TestWhatEveryChatHasIsNoCause(t *testing.T) {
 	}
 }
 
+func TestDeviceNeedsTwentyChatsToBeACause(t *testing.T) {
+	const usual = `Chat handover rate --from=8
+0-10 150 device=mobile ask reply
+0-8 120 device=desktop ask reply
+0-8 10 device=mobile ask reply handover
+0-8 10 device=desktop ask reply handover
+`
+	const otherChannel = "\n0-10 150 channel=app device=desktop ask reply"
+	for name, c := range map[string]struct{ traffic, want string }{
+		"7 chats":                {"8-10 7 device=desktop ask reply handover", ""},
+		"19 chats":               {"8-10 19 device=desktop ask reply handover", ""},
+		"20 chats":               {"8-10 20 device=desktop ask reply handover", `device "desktop"`},
+		"8 chats in one channel": {"8-10 8 device=desktop ask reply handover" + otherChannel, ""},
+		"a topic on one device":  {"8-10 8 device=desktop topic=a ask reply handover", `topic "a"`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cases, _ := explainExample(t, usual+c.traffic)
+			assert.Equal(t, c.want, cases.Summarize("web", hour("8"), hour("10")).Name)
+		})
+	}
+}
+
 func TestEachChannelGetsItsOwnCause(t *testing.T) {
 	cases, _ := explainExample(t, `CSAT score --from=8
 0-8 200 topic=a ask csat:5
