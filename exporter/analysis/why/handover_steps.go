@@ -183,7 +183,7 @@ func (s *sample) isSubject(n, from int) bool {
 	return own.mean() <= usual-mostCases*min(usual, 1)
 }
 
-// position returns how many attributes of the same dimension precede an attribute in a chat, or their total if the chat lacks it.
+// position returns how many attributes of the same dimension precede an attribute in a chat, or their total if it is missing.
 func (s *sample) position(in *judgedCase, n int) (earlier int) {
 	for _, id := range in.route.factors {
 		if int(id) == n {

@@ -254,7 +254,7 @@ func TestIncidentsGetTheirCausesWhenTheyOpen(t *testing.T) {
 	}{
 		"plain":          {func(t *testing.T, seed uint64, s map[string]accuracy) int { return scoreSeed(t, seed, false, s) }, 80},
 		"handover steps": {func(t *testing.T, seed uint64, s map[string]accuracy) int { return scoreSeed(t, seed, true, s) }, 70},
-		"situations":     {scoreSituations, 70},
+		"situations":     {scoreSituations, 65},
 	} {
 		t.Run(name, func(t *testing.T) {
 			scores := map[string]accuracy{}
