@@ -98,13 +98,14 @@ func (s *sample) opensMoreChats(n, from int) bool {
 }
 
 // hasOwnRatings reports whether the ratings of a step say something about the step. Usually, they only show that unhappy users take it.
-// The exception is a possible subject, such as a topic with which many chats begin and which has no more users than usual.
+// The exception is a possible subject, such as a topic that begins many of its chats, now as well as before.
 func (s *sample) hasOwnRatings(n, from int) bool {
-	now, allNow := s.count(from, len(s.cases), nil)
-	before, allBefore := s.count(0, from, nil)
-	_, openings := s.countOpenings(n, from)
-	opensChats := openings.all >= minOpeningShare*before[n].all
-	return s.isSubject(n, from) || opensChats && !hasGrown(now[n], before[n], allNow, allBefore)
+	now, _ := s.count(from, len(s.cases), nil)
+	before, _ := s.count(0, from, nil)
+	openings, openingsBefore := s.countOpenings(n, from)
+	usualShare := openingsBefore.all / before[n].all
+	opensChats := usualShare >= minOpeningShare && 2*openings.all >= usualShare*now[n].all
+	return opensChats || s.isSubject(n, from)
 }
 
 // countOpenings tallies the chats that begin with a topic, since and before an index. It skips as many topics as the other chats with

@@ -194,8 +194,8 @@ func TestSubjectThatNeedsAHumanCanBeTheCauseOfLowCSAT(t *testing.T) {
 0-10 500 ask:a agent:shop reply csat:5
 0-8 40 FIRST reply handover csat:5
 0-8 40 SECOND reply handover csat:5
-8-10 10 FIRST reply handover csat:1
-8-10 10 SECOND reply handover csat:1`
+8-10 20 FIRST reply handover csat:1
+8-10 20 SECOND reply handover csat:1`
 	for name, c := range map[string]struct{ first, second, want string }{
 		"an agent":                     {"ask:a agent:fraud", "ask:a agent:fraud", `agent "fraud"`},
 		"a topic that is often second": {"ask:fraud agent:shop", "ask:a agent:shop reply ask:fraud", `topic "fraud"`},
