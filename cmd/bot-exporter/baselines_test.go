@@ -23,7 +23,7 @@ func TestBaselinesAreSeededOnceAfterEachUpgrade(t *testing.T) {
 	observations := collectors.BaselineObservations.Name
 	for name, commit := range map[string]string{"release without a history": "2a2225f3", "release with a history": "d7ee0c6a"} {
 		t.Run(name, func(t *testing.T) {
-			p, storage := newPastDays(t, "UTC"), "--storage.path="+t.TempDir()
+			p, storage := newFutureDays(t), "--storage.path="+t.TempDir()
 			e := event.New(event.HandoverRequested, "/shop", "first handover", p.day(0))
 			e.Bot, e.Channel, e.Chat = "shop", "web", e.ID
 			p.messages = slices.Insert(p.messages, 0, embedded.Message{Subject: "bot.events.shop.web", Stored: p.day(0), Data: e.AppendJSON(nil, "")})
@@ -53,7 +53,7 @@ func TestBaselinesAreSeededOnceAfterEachUpgrade(t *testing.T) {
 }
 
 func TestIncidentOutlastsAnUpgradeAndARollback(t *testing.T) {
-	p, storage := newPastDays(t, "UTC"), "--storage.path="+t.TempDir()
+	p, storage := newFutureDays(t), "--storage.path="+t.TempDir()
 	p.messages = nil
 	began := p.day(28)
 	for at := p.day(24); at.Before(p.day(29)); at = at.Add(5 * time.Minute) {
@@ -95,7 +95,7 @@ func TestIncidentOutlastsAnUpgradeAndARollback(t *testing.T) {
 }
 
 func TestRelease080ReadsTheCheckpointOfAWorsenedIncident(t *testing.T) {
-	p, storage := newPastDays(t, "UTC"), "--storage.path="+t.TempDir()
+	p, storage := newFutureDays(t), "--storage.path="+t.TempDir()
 	p.messages = nil
 	for chat, at := 0, p.day(20); at.Before(p.day(29)); chat, at = chat+1, at.Add(4*time.Minute) {
 		for _, kind := range []event.Kind{event.MessageUser, event.LLMCalled, event.MessageBot, event.HandoverRequested} {
@@ -121,7 +121,7 @@ func TestRelease080ReadsTheCheckpointOfAWorsenedIncident(t *testing.T) {
 }
 
 func TestUpgradeKeepsHabitualRetriesAndANewSignalUsual(t *testing.T) {
-	p, storage := newPastDays(t, "UTC"), "--storage.path="+t.TempDir()
+	p, storage := newFutureDays(t), "--storage.path="+t.TempDir()
 	p.messages = nil
 	chat := 0
 	for at := p.day(18); at.Before(p.day(29)); at = at.Add(10 * time.Minute) {

@@ -25,8 +25,8 @@ import (
 
 // changingBots returns the chats of three bots. The handover rate of shop and bank rises from 10% to 40% on day 26, and to
 // 90% on day 28. The bot old is discontinued on day 26.
-func changingBots(t *testing.T) *pastDays {
-	p := newPastDays(t, "UTC")
+func changingBots(t *testing.T) *dayScenario {
+	p := newFutureDays(t)
 	p.messages = nil
 	for chat, at := 0, p.day(22); at.Before(p.day(29)); chat, at = chat+1, at.Add(2*time.Minute) {
 		bots, tenths := []string{"shop", "bank"}, 9
@@ -51,7 +51,7 @@ func changingBots(t *testing.T) *pastDays {
 }
 
 // scrapeUntil lets a server count the messages before a day, and stops it. It returns the last scrape.
-func (p *pastDays) scrapeUntil(day float64, start func(broker string) *serverProcess, wantMetric string) (scrape string) {
+func (p *dayScenario) scrapeUntil(day float64, start func(broker string) *serverProcess, wantMetric string) (scrape string) {
 	broker, n := p.broker(day)
 	d := start(broker)
 	d.waitForSequence(n)
@@ -119,7 +119,7 @@ func testRelearn(t *testing.T, rollBack bool) {
 func TestRelearnWaitsForTheFirstStartAfterAnUpgrade(t *testing.T) {
 	for version, commit := range map[string]string{"0.6.0": "d7ee0c6a", "0.7.0": "ac85965a"} {
 		t.Run(version, func(t *testing.T) {
-			p, storage := newPastDays(t, "UTC"), "--storage.path="+t.TempDir()
+			p, storage := newFutureDays(t), "--storage.path="+t.TempDir()
 			current := func(broker string) *serverProcess { return startServe(t, storage, broker) }
 			learning := collectors.BaselineLearning.Name
 			p.scrapeUntil(3, releasedServer(t, commit, storage), collectors.Messages.Name)

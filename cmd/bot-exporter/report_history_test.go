@@ -24,9 +24,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// pastDays is a user message every few minutes on 29 recent days. The last of them, day 28, is always a Thursday, because the
+// dayScenario is a user message every few minutes on 29 days. The last of them, day 28, is always a Thursday, because the
 // detector treats weekends differently.
-type pastDays struct {
+type dayScenario struct {
 	t        *testing.T
 	zone     *time.Location
 	random   *rand.Rand
@@ -35,13 +35,20 @@ type pastDays struct {
 	earlier  int      // the number of days by which all days are moved into the past
 }
 
-func newPastDays(t *testing.T, zone string) *pastDays {
+// newPastDays returns days that ended two to eight days ago, for tests of reports.
+func newPastDays(t *testing.T, zone string) *dayScenario { return newDayScenario(t, zone, 0) }
+
+// newFutureDays returns days in the future, for tests of the detector. A scrape advances the detector to the present, so on past
+// days, its gauges would depend on the date. For example, an incident expires after a week without events.
+func newFutureDays(t *testing.T) *dayScenario { return newDayScenario(t, "UTC", 6) }
+
+func newDayScenario(t *testing.T, zone string, weeksLater int) *dayScenario {
 	testutil.Slow(t)
-	p := &pastDays{t: t, random: rand.New(rand.NewPCG(1, 2))}
+	p := &dayScenario{t: t, random: rand.New(rand.NewPCG(1, 2))}
 	var err error
 	p.zone, err = time.LoadLocation(zone)
 	require.NoError(t, err)
-	p.earlier = int(p.day(28).Weekday()-time.Thursday+7) % 7
+	p.earlier = int(p.day(28).Weekday()-time.Thursday+7)%7 - 7*weeksLater
 	for at := p.day(0).Add(time.Second / 2); at.Before(p.day(29)); at = at.Add(time.Duration(1+p.random.IntN(900)) * time.Second) {
 		id := strconv.Itoa(len(p.messages))
 		e := event.New(event.MessageUser, "/shop", id, at)
@@ -54,14 +61,14 @@ func newPastDays(t *testing.T, zone string) *pastDays {
 
 var today = time.Now() // read once, in case a test runs at midnight
 
-func (p *pastDays) day(n int) time.Time {
+func (p *dayScenario) day(n int) time.Time {
 	year, month, day := today.In(p.zone).Date()
 	return time.Date(year, month, day-30+n-p.earlier, 0, 0, 0, 0, p.zone)
 }
 
 // broker starts a NATS server whose stream has the messages before a day. It returns the flag that selects the server,
 // and the number of messages.
-func (p *pastDays) broker(beforeDay float64) (flag string, messages uint64) {
+func (p *dayScenario) broker(beforeDay float64) (flag string, messages uint64) {
 	end := p.day(0).Add(time.Duration(beforeDay * float64(24*time.Hour)))
 	n, _ := slices.BinarySearchFunc(p.messages, end, func(m embedded.Message, t time.Time) int { return m.Stored.Compare(t) })
 	server := natstest.Embedded(p.t)
@@ -71,7 +78,7 @@ func (p *pastDays) broker(beforeDay float64) (flag string, messages uint64) {
 }
 
 // count counts the messages and the users of some days.
-func (p *pastDays) count(first, last int) map[string]float64 {
+func (p *dayScenario) count(first, last int) map[string]float64 {
 	counts, lastSeen := map[string]float64{"Chats": 0, "Unique users (in period)": 0, "New users (in period)": 0}, map[string]time.Time{}
 	for i, m := range p.messages {
 		before, known := lastSeen[p.users[i]]
@@ -90,7 +97,7 @@ func (p *pastDays) count(first, last int) map[string]float64 {
 	return counts
 }
 
-func (p *pastDays) requireCounts(report string, first, last int) {
+func (p *dayScenario) requireCounts(report string, first, last int) {
 	p.t.Helper()
 	var rows []struct {
 		Module, KPI string
@@ -109,12 +116,12 @@ func (p *pastDays) requireCounts(report string, first, last int) {
 	require.Equal(p.t, want, got, "days %d to %d", first, last)
 }
 
-func (p *pastDays) query(first, last int) string {
+func (p *dayScenario) query(first, last int) string {
 	return "/report?from=" + p.day(first).Format(time.DateOnly) + "&to=" + p.day(last).Format(time.DateOnly)
 }
 
 // checkPage compares the page with the count, for all days and for random periods.
-func (p *pastDays) checkPage(d *serverProcess) {
+func (p *dayScenario) checkPage(d *serverProcess) {
 	p.t.Helper()
 	for i := range 6 {
 		first, last := 0, 28

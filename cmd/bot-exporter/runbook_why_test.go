@@ -34,7 +34,7 @@ func TestEveryRunbookRunsWhyWithTheExportersSettings(t *testing.T) {
 }
 
 // slowHelpDesk returns a handover every 20 minutes. It is accepted after a minute, but from day 27 on after five hours.
-func slowHelpDesk(t *testing.T) *pastDays {
+func slowHelpDesk(t *testing.T) *dayScenario {
 	p := newPastDays(t, "UTC")
 	p.messages = nil
 	for at := p.day(20); at.Before(p.day(28)); at = at.Add(20 * time.Minute) {
