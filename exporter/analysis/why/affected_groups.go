@@ -151,19 +151,21 @@ func (s *sample) breakdowns(from int) (list []Breakdown) {
 		b := Breakdown{Dimension: dimension}
 		var unaffected []candidate
 		for n, value := range s.values {
-			if g := groups[n]; value.Dimension == dimension && value.Error == "" && g.Now.All > 0 {
-				g.Name = value.Name
-				g.Status, _ = classify(now[n], before[n], allNow, allBefore)
-				failsOften := hasRisen(now[n], allBefore.minus(before[n]))
-				if g.Status != Affected && failsOften && hasGrown(now[n], before[n], allNow, allBefore) {
-					g.Status = Affected
-					g.ExpectedCases = max(1, s.expectedCases(g.Before, from))
-				}
-				if g.Status == Unaffected {
-					unaffected = append(unaffected, candidate{factors: []uint32{uint32(n)}})
-				}
-				b.Groups = append(b.Groups, g)
+			g := groups[n]
+			if value.Dimension != dimension || value.Error != "" || g.Now.All == 0 {
+				continue
 			}
+			g.Name = value.Name
+			g.Status, _ = classify(now[n], before[n], allNow, allBefore)
+			failsOften := hasRisen(now[n], allBefore.minus(before[n]))
+			if g.Status != Affected && failsOften && hasGrown(now[n], before[n], allNow, allBefore) {
+				g.Status = Affected
+				g.ExpectedCases = max(1, s.expectedCases(g.Before, from))
+			}
+			if g.Status == Unaffected {
+				unaffected = append(unaffected, candidate{factors: []uint32{uint32(n)}})
+			}
+			b.Groups = append(b.Groups, g)
 		}
 		if len(b.Groups) < 2 {
 			continue
