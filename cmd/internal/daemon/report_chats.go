@@ -89,7 +89,7 @@ func (c chatDownloads) Allow(r *http.Request) *reportpage.Error {
 		return nil
 	}
 	return &reportpage.Error{Status: http.StatusForbidden, Title: "Chat downloads require authentication",
-		Text: "Open the report at 127.0.0.1 or localhost without a proxy. Do not rely on this refusal: " + proxyAdvice + ". " +
+		Text: "Open the report at 127.0.0.1 or localhost without a proxy. Note that " + proxyAdvice + ". " +
 			"A proxy that authenticates users itself can then send the password in the Authorization header, as " +
 			"deploy/docs/how-to/security.md describes."}
 }
