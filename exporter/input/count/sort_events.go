@@ -124,9 +124,10 @@ type sequence struct {
 	// the ties of user and bot messages by their first message.
 	questionFirst, answerFirst int
 
-	time   int64
-	chat   []byte       // chat of the previous message
-	sender event.Sender // sender of the first message in the current tie; 0 once the tie has been counted
+	time    int64
+	tieTime int64
+	chat    []byte       // chat of the previous message
+	sender  event.Sender // sender of the first message in the current tie; 0 once the tie has been counted
 }
 
 func (s *sequence) observe(at int64, e *event.Event) {
@@ -137,8 +138,12 @@ func (s *sequence) observe(at int64, e *event.Event) {
 	case at < s.time:
 		s.backward++
 	}
-	if at != s.time {
-		s.time = at
+	s.time = at
+	if e.Mapped && e.HasTime { // The events of a transcript share only their stored time.
+		at = e.Time
+	}
+	if at != s.tieTime {
+		s.tieTime = at
 		s.chat = s.chat[:0]
 	}
 	sender := e.Kind.Sender()

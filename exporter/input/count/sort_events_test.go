@@ -229,3 +229,18 @@ func TestFirstValidEventDecidesWhetherAFileIsSorted(t *testing.T) {
 	got, _ = applied(t, []string{message("q", "A", 2, ""), message("q", "A", 1, `,"storedtime":"2026-03-02T09:01:00Z"`)}, TimeOrder)
 	require.Equal(t, "qA1 qA2", got)
 }
+
+func TestTranscriptIsJudgedByItsOwnTimes(t *testing.T) {
+	for answerToQuestion, warnings := range map[int64]int{0: 1, 5: 0} {
+		var s sequence
+		for call := range int64(10) {
+			stored := 1000 * (call + 1)
+			e := event.Event{Mapped: true, HasTime: true, Chat: fmt.Sprint(call), Kind: event.MessageBot, Time: stored - 60}
+			s.observe(stored, &e)
+			e.Kind = event.MessageUser
+			e.Time += answerToQuestion
+			s.observe(stored, &e)
+		}
+		require.Len(t, s.warnings(), warnings)
+	}
+}
