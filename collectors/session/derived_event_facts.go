@@ -62,6 +62,8 @@ type Fact struct {
 	Accepted     bool        // a takeover request was just matched with its acceptance; Wait holds the delay
 	Wait         int64       // nanoseconds from the takeover request to its acceptance
 
+	HasOperator bool // a takeover request does not wait, because a human agent is in the chat
+
 	HandoverTopic string // the chat's topic, if the chat has both a topic and a handover request for the first time
 
 	IsFirstOperatorResponse bool  // the human agent wrote for the first time after the chat's first takeover request

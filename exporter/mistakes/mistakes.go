@@ -18,7 +18,7 @@ import (
 
 // Detector examines events and keeps the warnings about them. It is not safe for concurrent use.
 type Detector struct {
-	Chats chatsample.Sample // its problems are of the kind EventFields
+	Chats chatsample.Sample // its problems are of the kinds EventFields and Handovers
 
 	log      *slog.Logger
 	warnings warningTable
@@ -28,8 +28,10 @@ type Detector struct {
 	shared sharedid.Detector
 	badIDs []lint.BadID // scratch space
 
-	anonymous map[metric.Pair]recentCases // the mapped chats that have no user
-	strays    [32]recentCases             // by event kind, the mapped events that found no chat
+	anonymous  map[metric.Pair]recentCases // the mapped chats that have no user
+	strays     [32]recentCases             // by event kind, the mapped events that found no chat
+	started    int                         // the mapped chats that have started
+	firstStray int64                       // when it was stored
 }
 
 // NewDetector returns a Detector without warnings.

@@ -174,8 +174,8 @@ func (c *checker) summaryJSON(failure error) summaryJSON {
 		if c.explainEach {
 			c.json.addEffects(position{}, ends)
 		}
-		s.Outcomes, s.Problems = c.results()
 	}
+	s.Outcomes, s.Problems = c.results()
 	s.Problems = append(s.Problems, c.clock.Warnings()...)
 	if t := c.trial; t != nil {
 		s.Mapping = &mappingJSON{t.messages, t.types, t.sortedSubjects(), c.skippedEvents()}

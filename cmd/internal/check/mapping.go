@@ -78,7 +78,7 @@ func (c *checker) checkForeign(where position, m *stream.Message) {
 	t.translator.Reset()
 	outputs := t.translator.Translate(m)
 	failed := false
-	var newest int64
+	hasTime := false
 	hasIDs := false
 	for _, out := range outputs {
 		if out.Failure != nil {
@@ -104,22 +104,27 @@ func (c *checker) checkForeign(where position, m *stream.Message) {
 				continue
 			}
 		}
+		isRepeated := slices.ContainsFunc(findings, isIDHint)
+		if e.Kind == event.HandoverRequested { // The recipes give it a constant ID.
+			findings = slices.DeleteFunc(findings, isIDHint)
+		}
 		excluded := c.filter.excluded
 		if !c.checkEvent(where, message, &e, findings) {
 			failed = true
 			continue
 		}
-		isRepeated := slices.ContainsFunc(findings, func(f lint.Finding) bool { return f.Field == "id" })
-		if isRepeated && c.filter.excluded == excluded && c.explainer.Counted() {
+		if isRepeated && c.filter.excluded == excluded && c.explainer.CountedAgain() {
 			t.mistakes.lateRepeats++
 		}
 		t.addEvent(&e)
-		newest = max(newest, e.Time)
+		hasTime = hasTime || e.HasTime
 		hasIDs = hasIDs || out.HasOwnID
 	}
 	t.addMessage(where, m.Subject, failed, len(outputs) == 0 && !failed)
-	t.mistakes.add(m, newest, hasIDs)
+	t.mistakes.add(m, hasTime, hasIDs)
 }
+
+func isIDHint(f lint.Finding) bool { return f.Field == "id" && f.Reason == 0 }
 
 // addFailure describes a failure. Unlike the exporter, it shows the value that was passed to error, because whoever runs the command
 // can read the messages anyway.

@@ -79,6 +79,8 @@ func TestOutputForRightAndWrongResults(t *testing.T) {
 		{"an unknown channel name", `select(.step < 2 and .n < 3) | .e + {chat: 1, user: 1, channel: "twilio"}`, ""},
 		{"a request for each status update", `.e, (select(.step == 3) | .e)`, ""},
 		{"the same with a constant ID", `.e | if .type == "handover.requested" then .id = "once" | ., . end`, ""},
+		{"a constant ID before each message", `.e | if .type == "handover.requested" then .id = "once" | ., (.time += (1, 1, 1)) end`, "--strict"},
+		{"a constant ID in the user's next chat", `select(.n % 2 == 1) | .e + {chat: "c\(.n % 8)"} | if .type == "handover.requested" then .id = "once" end`, "--strict"},
 		{"some users ask twice", `.e, (select(.step == 3 and .n % 3 == 0) | .e)`, ""},
 		{"a rating with the next chat's ID", `.e, (select(.n == 2) | .e | select(.score) | .score = 1)`, ""},
 		{"fallbacks", `.e + if .step == 1 and .n < 3 then {fallback: true} else {} end`, ""},

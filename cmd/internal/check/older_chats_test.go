@@ -236,6 +236,6 @@ func TestChatsThatAreLateOnlyAmongTheEarlierMessagesCauseOnlyAWarning(t *testing
 	c.rejectPending()
 
 	require.Zero(t, c.rejected)
-	warnings := strings.Join(c.trial.unknown.warnings(true), "\n")
+	warnings := strings.Join(c.trial.unknown.warnings(true, c.handoverSample()), "\n")
 	require.Contains(t, warnings, "3 chats begin with a user message that has nothing to inherit from")
 }

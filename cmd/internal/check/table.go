@@ -16,7 +16,8 @@ import (
 // checkTable prints how a table of messages was read, and checks its events in time order.
 func (c *checker) checkTable(log *chatlog.Log) error {
 	c.table = &log.Summary
-	c.seen = nil // The list of empty panels names event fields, which a table does not have.
+	c.seen = nil  // The list of empty panels names event fields, which a table does not have.
+	c.plain = nil // The advice is about events.
 	for _, line := range log.Summary.Lines() {
 		c.printLine("%s", line)
 	}

@@ -50,18 +50,24 @@ func (c *Clock) MissingTimeWarnings() (list []string) {
 // OrderWarning returns a warning if the file is not sorted by time, or "" if it is. The order
 // matters because an event that follows a newer event is counted at the newer event's time.
 //
-// It warns if any message lags more than an hour behind an earlier one, or if the average lag
-// exceeds a tenth of the file's time span. In a reversed or shuffled file, the average lag is half
-// of that span. In a file that was written as events arrived, it is close to zero.
+// It warns if any message lags more than an hour behind an earlier one, or if the file is shuffled.
 func (c *Clock) OrderWarning() string {
-	switch span := float64(c.latest - c.first); {
+	switch {
 	case c.veryLate > 0:
 		return fmt.Sprintf("events that are more than an hour older than a preceding event (%d in this file) are counted "+
 			"at the time of that event; sort the file by time", c.veryLate)
-	case span > float64(time.Second) && c.totalLag > span*float64(c.messages)/10:
+	case c.IsShuffled():
 		return "the events are not sorted by time, so they are counted in file order; sort the file by time"
 	}
 	return ""
+}
+
+// IsShuffled reports whether the messages lag behind the newest earlier message by more than a tenth of the file's time span, on
+// average. In a reversed or shuffled file, the average lag is half of that span. In a file that was written as events arrived, it is
+// close to zero.
+func (c *Clock) IsShuffled() bool {
+	span := float64(c.latest - c.first)
+	return span > float64(time.Second) && c.totalLag > span*float64(c.messages)/10
 }
 
 // Stored returns the stored time of the next message in Unix nanoseconds. If the file does not

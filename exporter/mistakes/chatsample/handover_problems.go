@@ -1,0 +1,205 @@
+package chatsample
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+const (
+	// Week is the shortest time over which handovers can be judged, because it includes a weekend.
+	Week = 7 * day
+	// LongestClosure is how long a request waits at a help desk that closes on weekends.
+	LongestClosure = 3 * day
+)
+
+// minUnserved is how many unanswered handovers make one channel suspicious if human agents do answer on another.
+const minUnserved = 10
+
+// deskTally counts the sampled chats of one bot and channel.
+type deskTally struct {
+	desk *wholeDesk
+
+	chats, requests int
+	answered        int // requests whose chat ID has an event of a human agent
+	overlooked      int // the other requests, if a human agent has since dealt with an unknown chat
+	returned        int // see handover.hasReturned
+	withKind        kindCounts
+
+	byCause [causeCount]int
+	longest [causeCount]finding
+	shifted tallies[int64, kindCounts] // by zone offset
+}
+
+// wholeDesk describes all bots and channels, because they often share a help desk, a mapping and their settings.
+type wholeDesk struct {
+	chats, answered int
+	unmatched       int   // chat IDs of human agents that no user's chat has
+	lastUnmatched   int64 // stream time
+	startsMidChat   bool  // the input is brief, and has bot messages of older chats
+	byCause         [causeCount]int
+	timeout         finding // long enough for all warnings, because there is only one setting
+}
+
+// Handovers finds the set-ups of help desks that are miscounted. It judges the chats that have had an event since a stream time.
+func (s *Sample) Handovers(since int64) (list []Problem) {
+	channels := s.tallyHandovers(since)
+	for _, t := range channels {
+		for i := range causes {
+			if causes[i].remedy == raiseTimeout && t.has(i) {
+				t.desk.timeout = max(t.desk.timeout, t.longest[i])
+			}
+		}
+	}
+	for names, t := range channels {
+		var remedies []string
+		for _, w := range t.warnings() {
+			if slices.Contains(remedies, w.remedy) {
+				continue
+			}
+			remedies = append(remedies, w.remedy)
+			if s.shrunk != 0 {
+				w.unit = "sampled " + w.unit
+			}
+			text := fmt.Sprintf("in %d of %d %s on %s, %s; %s", w.cases, w.total, w.unit, names.channel, w.effect, w.remedy)
+			list = append(list, Problem{Bot: names.bot, Channel: names.channel, Text: text})
+		}
+	}
+	return sorted(list)
+}
+
+func (s *Sample) tallyHandovers(since int64) tallies[pair, deskTally] {
+	desk := &wholeDesk{}
+	desk.unmatched, desk.lastUnmatched = s.countUnmatched(since)
+	channels := tallies[pair, deskTally]{}
+	for id, c := range s.chats {
+		if c.latest < since {
+			continue
+		}
+		lacksStart := c.kinds()&byUser == 0 && c.kinds().has(event.MessageBot) && !c.early
+		desk.startsMidChat = desk.startsMidChat || lacksStart && s.IsBrief()
+		for _, p := range c.parts[:c.size] {
+			h := s.handovers[partKey{id, p.pair}]
+			if h.foundAt < since {
+				clear(h.found[:])
+			}
+			t := channels.of(p.pair.Value())
+			t.desk = desk
+			t.addChat(p.kinds, &h)
+			if h.requestedAt != 0 {
+				t.addRequest(&h, c.kinds()&byAgent != 0 || s.agents.of(id).chat != 0)
+			}
+		}
+	}
+	return channels
+}
+
+func (t *deskTally) addChat(kinds kindSet, h *handover) {
+	t.chats++
+	t.desk.chats++
+	t.withKind.add(kinds)
+	for i, found := range h.found {
+		if found != 0 {
+			t.byCause[i]++
+			t.desk.byCause[i]++
+			t.longest[i] = max(t.longest[i], found)
+		}
+	}
+	if h.shifted == 0 {
+		return
+	}
+	if t.shifted == nil {
+		t.shifted = tallies[int64, kindCounts]{}
+	}
+	t.shifted.of(h.zoneOffset).add(h.shifted)
+}
+
+func (t *deskTally) addRequest(h *handover, hasAgent bool) {
+	t.requests++
+	if h.hasReturned {
+		t.returned++
+	}
+	switch {
+	case hasAgent:
+		t.answered++
+		t.desk.answered++
+	case h.requestedAt <= t.desk.lastUnmatched:
+		t.overlooked++
+	}
+}
+
+// has reports whether an element of causes needs a warning.
+func (t *deskTally) has(i int) bool {
+	return t.byCause[i] > 0 && causes[i].isFrequent(evidence{t.byCause[i], t.desk.byCause[i], t})
+}
+
+// warning holds the parts of a Problem's text.
+type warning struct {
+	cases, total         int
+	unit, effect, remedy string
+}
+
+func (t *deskTally) warnings() []warning {
+	list := t.zoneWarnings()
+	for i, c := range causes {
+		if !t.has(i) {
+			continue
+		}
+		w := warning{t.byCause[i], t.requests, "handovers", c.effect, c.remedy}
+		if c.inAnyChat {
+			w.total = t.chats
+			w.unit = "chats"
+		}
+		if c.remedy == raiseTimeout {
+			w.remedy += fmt.Sprintf(" %dh", 24*int(t.desk.timeout))
+		}
+		list = append(list, w)
+	}
+	if t.deskHasOtherIDs() {
+		list = append(list, warning{t.requests - t.answered, t.requests, "handovers",
+			"no human agent appears, while the agents' events match no chat, so the handovers count as missed",
+			"unless nobody serves this channel or the agents' chats are older, give their events the same chat ID as the user's messages"})
+	}
+	return list
+}
+
+// deskHasOtherIDs reports whether hardly any request is answered, although human agents are busy with unknown chats.
+func (t *deskTally) deskHasOtherIDs() bool {
+	if 20*t.answered >= t.requests || t.desk.startsMidChat {
+		return false
+	}
+	if t.desk.answered == 0 {
+		return min(t.overlooked, t.desk.unmatched) >= minChats
+	}
+	return t.overlooked >= minUnserved && 2*t.desk.unmatched >= t.requests
+}
+
+// zoneWarnings looks for kinds of events whose times are off by the same offset in most chats.
+func (t *deskTally) zoneWarnings() (list []warning) {
+	for _, offset := range slices.Sorted(maps.Keys(t.shifted)) {
+		w := warning{unit: "chats", remedy: correctTimes}
+		kinds := kindsWhere(func(k event.Kind) bool {
+			n := t.shifted[offset][k]
+			isUsual := 2*n > t.withKind[k] && n >= min(minChats, t.desk.chats)
+			if isUsual && n > w.cases {
+				w.cases = n
+				w.total = t.withKind[k]
+			}
+			return isUsual
+		})
+		if kinds == "" {
+			continue
+		}
+		direction := "ahead of"
+		if offset < 0 {
+			direction = "behind"
+		}
+		w.effect = fmt.Sprintf("the times of %s are %gh %s the times at which NATS stored them, so waits and durations can be wrong",
+			kinds, time.Duration(offset).Abs().Hours(), direction)
+		list = append(list, w)
+	}
+	return list
+}
