@@ -75,7 +75,7 @@ func (r *Report) moduleLines(title string, kpis [][]Row, tables []Table) [][]str
 			notes = append(notes, []string{"  " + row.KPI + ": " + row.description})
 		}
 	}
-	for _, note := range omissionNotes(kpis) {
+	for _, note := range slices.Concat(omissionNotes(kpis), r.warningsBeside(title)) {
 		notes = append(notes, []string{"  " + note})
 	}
 	if values == nil && notes == nil {

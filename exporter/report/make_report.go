@@ -45,6 +45,7 @@ type Report struct {
 	truncated     bool                 // the period was shortened because the data ends early
 	gaps          []timetext.TimeRange // gaps in the data that left some rows without a previous value
 	missingWindow string               // the rolling window that left some rows without a value, because the history lacks it
+	miscounted    []string             // the Warnings that the handover figures repeat
 	value         ChatValue
 	recontact     time.Duration // see Options.RecontactWindow
 	filter        Pair
@@ -106,7 +107,8 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 	b.Bots, b.Channels = botsAndChannels(b.result.Pairs)
 	b.Releases = b.releases()
 	b.channels = p.channelTable()
-	b.Warnings = append(b.collectWarnings(), b.traceWarnings(slices.Concat(o.Traces, b.result.traces))...)
+	b.miscounted = b.handoverWarnings(slices.Concat(o.Handovers, b.result.handovers))
+	b.Warnings = slices.Concat(b.collectWarnings(), b.miscounted, b.traceWarnings(slices.Concat(o.Traces, b.result.traces)))
 	if b.perBot != nil && !o.RowsOnly {
 		b.findings = b.significantChanges()
 	}

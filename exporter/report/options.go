@@ -7,6 +7,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 )
@@ -44,6 +45,8 @@ type Options struct {
 	Partition partition.Partition
 	// Traces has the current findings about the traces of each service, unless the source finds them itself, as Events does.
 	Traces []tracesummary.Report
+	// Handovers has the current problems with handovers, under the same condition.
+	Handovers []chatsample.Problem
 
 	headlines bool // report only each module's headline KPIs
 }

@@ -51,6 +51,7 @@ func (b *pageBuilder) sections() (list []htmlpage.Section) {
 
 func (b *pageBuilder) section(module string, kpis [][]Row) htmlpage.Section {
 	s := htmlpage.Section{ID: anchor(module), Title: module, Compared: b.compared, Omissions: omissionNotes(kpis)}
+	s.Warnings = b.warningsBeside(module)
 	for _, rows := range kpis {
 		first := &rows[0]
 		if first.description != "" && !first.unknown() {

@@ -10,6 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -111,6 +112,7 @@ type Result struct {
 	Values          kpiValues
 
 	traces         []tracesummary.Report // see Events.Traces
+	handovers      []chatsample.Problem  // found by a replay
 	file           *fileInput            // nil unless the events come from a file
 	expired        *expiry               // nil unless the events come from a stream that has lost its oldest events
 	fromHistory    bool                  // the source is a HistorySource, in which the data of a gap in Coverage is lost

@@ -9,6 +9,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -74,6 +75,7 @@ func (e *Events) Read(ctx context.Context, q *Query) (*Result, error) {
 	}
 	r.finish()
 	r.result.First = time.Unix(0, r.first)
+	r.result.handovers = r.sample.Handovers(0)
 	e.describeInput(r.set, until, r.result)
 	if err := r.evaluator.evaluate(r.result); err != nil {
 		return nil, err
@@ -89,8 +91,9 @@ type replay struct {
 	evaluator *evaluator
 	result    *Result
 	cancel    context.CancelFunc // stops Run
-	first     int64              // time of the first event
-	end       int64              // stream time of the last message, once it is known
+	sample    chatsample.Sample
+	first     int64 // time of the first event
+	end       int64 // stream time of the last message, once it is known
 }
 
 // start is called before the first message is applied, which is when the start of the data becomes known.
@@ -107,6 +110,7 @@ func (r *replay) start(first int64) {
 	r.evaluator.snapshotUntil(first)
 	r.set.OnClock(r.advance)
 	r.set.OnFact(r.observe)
+	r.set.OnStray(r.observeStray)
 }
 
 // advance is called before stream time advances.
@@ -121,6 +125,9 @@ func (r *replay) advance(next int64) {
 func (r *replay) observe(f *session.Fact) {
 	if f.Kind != event.None {
 		r.first = min(r.first, f.At)
+	}
+	if r.samplesHandovers() {
+		r.sample.Observe(f)
 	}
 	if f.Kind == event.Custom && f.Key == collectors.ReleaseEvent {
 		r.result.AddRelease(r.q, f.Bot, time.Unix(0, f.At))
@@ -141,6 +148,20 @@ func (r *replay) observe(f *session.Fact) {
 		}
 		r.evaluator.addBadlyRated(Pair{bot, channel}, b.CameBack, at, int64(b.Chats))
 	}
+}
+
+func (r *replay) observeStray(e *event.Event) {
+	if r.samplesHandovers() {
+		r.sample.ObserveStray(e, r.set.Clock())
+	}
+}
+
+// samplesHandovers reports whether the current event can show that the period's handovers are miscounted. A short period has too few
+// handovers of its own, and its last requests are answered later. The advice does not apply to a chat log.
+func (r *replay) samplesHandovers() bool {
+	now := r.set.Clock()
+	period := streamRange(r.q.Period)
+	return r.ChatLog == nil && now >= period.From-chatsample.Week && now-chatsample.LongestClosure < period.To
 }
 
 // finish takes the snapshots that are due after the last event.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -31,7 +32,6 @@ func (r *Report) collectWarnings() []string {
 // traceWarnings returns the warnings that the status page shows for the traces of the report's bots. A report without a filter also
 // covers the services for which nothing was counted.
 func (r *Report) traceWarnings(services []tracesummary.Report) (list []string) {
-	const maxListed = 10
 	for i := range services {
 		s := &services[i]
 		if r.filter != (Pair{}) && !slices.Contains(r.bots, s.Service) {
@@ -41,8 +41,31 @@ func (r *Report) traceWarnings(services []tracesummary.Report) (list []string) {
 			list = append(list, fmt.Sprintf("Latest traces of %q: %s.", s.Service, w))
 		}
 	}
+	return limitWarnings(list, "traces")
+}
+
+// handoverWarnings returns the warnings that the status page shows for the handovers of the report's bots and channels.
+func (r *Report) handoverWarnings(problems []chatsample.Problem) (list []string) {
+	for _, p := range problems {
+		if r.filter.Matches(Pair{p.Bot, p.Channel}) {
+			list = append(list, p.Sentence())
+		}
+	}
+	return limitWarnings(list, "handovers")
+}
+
+// warningsBeside returns the warnings that the section of a module repeats.
+func (r *Report) warningsBeside(module string) []string {
+	if module != "Handover" {
+		return nil
+	}
+	return r.miscounted
+}
+
+func limitWarnings(list []string, subject string) []string {
+	const maxListed = 10
 	if more := len(list) - maxListed; more > 0 {
-		list = append(list[:maxListed], fmt.Sprintf("Further warnings about traces (%d) are in the reports on single bots.", more))
+		list = append(list[:maxListed], fmt.Sprintf("Further warnings about %s (%d) are in the reports on single bots.", subject, more))
 	}
 	return list
 }

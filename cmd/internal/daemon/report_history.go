@@ -72,6 +72,7 @@ func (h *historyReports) read(ctx context.Context, o report.Options, progress fu
 		h.log.Info("failed to replay the stream for a report; using the history, which is less precise for this period", "err", err)
 	}
 	o.Traces = h.watcher.TraceReports()
+	o.Handovers = h.watcher.HandoverProblems()
 	return report.Make(ctx, source, o)
 }
 

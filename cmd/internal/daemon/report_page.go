@@ -71,6 +71,7 @@ func (d *daemon) reportConfig(eng *engine.Engine, store engine.Store) (reportpag
 	if source := d.report.prometheusSource(d.log.WarnConfig); source != nil {
 		c.Make = func(ctx context.Context, o report.Options, _ func(done, all uint64)) (*report.Report, error) {
 			o.Traces = d.watcher.TraceReports()
+			o.Handovers = d.watcher.HandoverProblems()
 			o.OperatorTimeout = session.OperatorTimeout
 			r, err := report.Make(ctx, source, o)
 			if err == nil {

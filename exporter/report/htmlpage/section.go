@@ -3,7 +3,8 @@ package htmlpage
 // Section is the part of the page that shows one module.
 type Section struct {
 	ID, Title   string
-	Compared    bool // the figures have a previous value and a change
+	Compared    bool     // the figures have a previous value and a change
+	Warnings    []string // say why the figures are probably wrong
 	Figures     []Figure
 	Remarks     []Definition // tell the figures apart that seem to contradict each other
 	Chart       *Chart

@@ -3,6 +3,7 @@ package reportcmd
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
@@ -23,7 +25,7 @@ import (
 
 // historySource returns the history of the exporter with the given data directory, if the report should read it instead of
 // the stream. Otherwise, it returns nil. If the report covers that exporter's stream, historySource sets o.Partition. It sets o.Traces
-// if it returns the history.
+// and o.Handovers if it returns the history.
 func historySource(ctx context.Context, in *input.Events, storagePath string, o *report.Options) *report.HistorySource {
 	const skipped = "reading the stream instead of the exporter's history"
 	if storagePath == "" || in.File != nil {
@@ -86,25 +88,30 @@ func historySource(ctx context.Context, in *input.Events, storagePath string, o 
 		in.Log.Info(skipped, "reason", "the stream is more precise or more complete for this period")
 		return nil
 	}
-	if streamErr == nil && extent.Messages > 0 && in.Config.Mapping == nil {
-		o.Traces = latestTraces(ctx, in, extent)
+	if streamErr == nil && extent.Messages > 0 {
+		o.Traces, o.Handovers = latestFindings(ctx, in, extent)
 	}
 	return source
 }
 
-// latestTraces reads the findings about traces, which the history lacks, from the end of the stream.
-func latestTraces(ctx context.Context, in *input.Events, extent stream.Extent) []tracesummary.Report {
+// latestFindings reads the findings about traces and handovers, which the history lacks, from the end of the stream.
+func latestFindings(ctx context.Context, in *input.Events, extent stream.Extent) ([]tracesummary.Report, []chatsample.Problem) {
 	const maxMessages = 100_000 // at the stream's average rate, so that the report stays fast
 	share := min(1, maxMessages/float64(extent.Messages))
-	window := min(tracesummary.Retention, time.Duration(share*float64(extent.To.Sub(extent.From))))
+	window := min(time.Duration(chatsample.Week), time.Duration(share*float64(extent.To.Sub(extent.From))))
 	o := input.ReadOptions{Extent: extent}
 	o.Ranges = []timetext.TimeRange{{From: extent.To.Add(-window)}}
+	o.MaxMessages = math.MaxUint64 // Without a limit, a mapping would also read the chats before the range.
 	o.Progress = func(_, _ uint64) {}
-	read, err := in.WithoutLog().Read(ctx, collectors.New(in.Config.KPIs), o)
+	set := collectors.New(in.Config.KPIs)
+	set.StopBaselines()
+	var sample chatsample.Sample
+	sample.Watch(set)
+	read, err := in.WithoutLog().Read(ctx, set, o)
 	if err != nil {
-		in.Log.Info("failed to read the warnings about traces", "err", err)
+		in.Log.Info("failed to read the warnings about traces and handovers", "err", err)
 	}
-	return read.Traces
+	return read.Traces, sample.Handovers(0)
 }
 
 // endOfPause returns the end of the pause that follows a checkpoint's last message, which a report must not take for missing
