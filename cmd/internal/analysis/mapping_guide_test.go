@@ -87,6 +87,7 @@ var recipes = map[string]struct{ program, message, want, wantForNull string }{
 	"Human agents":      {program: `%s`, want: `{type: "handover.requested", id: "implied"}, {type: "message.operator"}`},
 	"Another name":      {`{%s}`, `{"source":"twilio"}`, `{channel: "whatsapp"}`, `{channel: null}`},
 	"A prefix":          {`{%s}`, `{"ref":"chat-7"}`, `{chat: 7}`, `empty`},
+	"Ratings that":      {`%s`, `{"ticket":7,"stars":4}`, `{type: "csat.submitted", chat: 7, score: 4}`, `empty`},
 	"A survey":          {`{type: "csat.submitted", %s}`, `{"stars":0}`, `{type: "csat.submitted", score: 1, scale: 11}`, `empty`},
 	"Thumbs": {`{type: "feedback.given", %s}`, `{"vote":"bad","reply_id":null,"ts":5}`,
 		`{type: "feedback.given", rating: "negative", message: 5}`, `empty`},
