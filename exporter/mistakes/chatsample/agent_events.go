@@ -45,10 +45,16 @@ func (s *Sample) ObserveStray(e *event.Event, stored int64) {
 }
 
 func (s *Sample) addAgentEvent(id uint64, at, stored int64) {
-	c := s.chats[id]
 	previous := s.agents.of(id)
-	isEarly := !s.opened || previous.chat != 0 && !previous.unmatched
-	*s.agents.slot(id) = agentEvent{chat: id, at: at, stored: stored, unmatched: !isEarly && !c.early && c.kinds()&byUser == 0}
+	wasExcused := previous.chat != 0 && !previous.unmatched
+	unmatched := s.opened && !wasExcused && !s.hasUsersChat(id)
+	*s.agents.slot(id) = agentEvent{chat: id, at: at, stored: stored, unmatched: unmatched}
+}
+
+// hasUsersChat reports whether a user has acted in a sampled chat, or may have done so before the input.
+func (s *Sample) hasUsersChat(id uint64) bool {
+	c := s.chats[id]
+	return c != nil && (c.early || c.kinds()&byUser != 0)
 }
 
 // countUnmatched counts the sampled chat IDs of human agents that no user's chat has. It also returns the time of their last event.
@@ -58,7 +64,7 @@ func (s *Sample) countUnmatched(since int64) (n int, last int64) {
 		if !e.unmatched || e.stored < since || e.chat&s.mask != 0 {
 			continue
 		}
-		if c := s.chats[e.chat]; c.kinds()&byUser == 0 {
+		if !s.hasUsersChat(e.chat) {
 			n++
 			last = max(last, e.stored)
 		}

@@ -56,7 +56,7 @@ const (
 // step is an event, together with what preceded it.
 type step struct {
 	*session.Fact
-	handover
+	*handover
 	seen  kindSet    // the kinds of the part's earlier events
 	agent agentEvent // the latest event of a human agent with this chat ID, even if it found no chat
 	isNew bool       // see chat.isNew

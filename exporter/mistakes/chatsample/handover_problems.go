@@ -82,7 +82,7 @@ func (s *Sample) tallyHandovers(since int64) tallies[pair, deskTally] {
 		lacksStart := c.kinds()&byUser == 0 && c.kinds().has(event.MessageBot) && !c.early
 		desk.startsMidChat = desk.startsMidChat || lacksStart && s.IsBrief()
 		for _, p := range c.parts[:c.size] {
-			h := s.handovers[partKey{id, p.pair}]
+			h := p.handover
 			if h.foundAt < since {
 				clear(h.found[:])
 			}
