@@ -34,6 +34,17 @@ type HistogramValue struct {
 	Native  []uint64 // counts of consecutive native buckets
 }
 
+// CountUpTo returns the number of observations in the classic buckets of the metric d up to the given bound, which may be +Inf.
+func (h *HistogramValue) CountUpTo(d *Def, bound float64) (count uint64) {
+	for i, n := range h.Classic {
+		count += n
+		if i < len(d.Buckets) && d.Buckets[i] >= bound {
+			break
+		}
+	}
+	return count
+}
+
 // histogram is one series. It stores the sum as whole units and billionths, so that the sum does
 // not depend on the order of observations and small values are not lost when added to a large
 // total.

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -47,6 +48,18 @@ func isRecorded(def *metric.Def) bool {
 	return def.Type != metric.TypeGauge || slices.ContainsFunc(reportedSeries(), func(s collectors.Series) bool { return s.Metric == def })
 }
 
+// RecordedBucket returns the bound of the histogram bucket that reports read, or 0 if there is none, and the metric name under
+// which a Day has that bucket. The Value.Number of such a series counts the observations up to the bound. Its Value.Count counts the
+// observations that were compared with the bound, because releases up to 0.11.0 record no buckets and may have written part of a day.
+func RecordedBucket(def *metric.Def) (bound float64, name string) {
+	for _, s := range reportedSeries() {
+		if s.Metric == def && s.UpTo > 0 {
+			return s.UpTo, fmt.Sprintf(`%s_bucket{le="%v"}`, def.Name, s.UpTo)
+		}
+	}
+	return 0, ""
+}
+
 // metricReader finds out how the series of a Set have changed since it last read them.
 type metricReader struct {
 	set      *collectors.Set
@@ -59,6 +72,8 @@ type metricReader struct {
 
 type followedFamily struct {
 	metric.Family
+	name    string
+	bound   float64 // if set, the series hold this bucket of a histogram; see RecordedBucket
 	isLevel bool
 	series  []followedSeries // in the order of the family
 }
@@ -81,7 +96,10 @@ func newMetricReader(set *collectors.Set, day *Day) *metricReader {
 	r := &metricReader{set: set, removals: set.Removals()}
 	for _, f := range set.Families() {
 		if def := f.Def(); isRecorded(def) {
-			r.families = append(r.families, followedFamily{Family: f, isLevel: IsLevel(def)})
+			r.families = append(r.families, followedFamily{Family: f, name: def.Name, isLevel: IsLevel(def)})
+		}
+		if bound, name := RecordedBucket(f.Def()); bound > 0 {
+			r.families = append(r.families, followedFamily{Family: f, name: name, bound: bound})
 		}
 	}
 	r.read(&Day{}, 0, set.Clock())
@@ -155,7 +173,7 @@ func (r *metricReader) readLevels(day *Day, step Step, at int64) {
 func (r *metricReader) readFamily(f *followedFamily, day *Day, step Step, at int64) {
 	switch family := f.Family.(type) {
 	case metric.Histograms:
-		r.readHistograms(family, f.series, day, step)
+		r.readHistograms(family, f, day, step)
 	case metric.Scalars:
 		r.scalars = family.Read(r.scalars[:0], at)
 		for i, v := range r.scalars {
@@ -164,12 +182,17 @@ func (r *metricReader) readFamily(f *followedFamily, day *Day, step Step, at int
 	}
 }
 
-func (r *metricReader) readHistograms(family metric.Histograms, series []followedSeries, day *Day, step Step) {
-	for i := range series {
-		if int64(family.Count(i)) != series[i].last.Count() {
-			family.Read(i, &r.histogram)
-			series[i].update(valueOf(r.histogram.Sum, r.histogram.Count), day, step)
+func (r *metricReader) readHistograms(family metric.Histograms, f *followedFamily, day *Day, step Step) {
+	for i := range f.series {
+		if int64(family.Count(i)) == f.series[i].last.Count() {
+			continue
 		}
+		family.Read(i, &r.histogram)
+		number := r.histogram.Sum
+		if f.bound > 0 {
+			number = float64(r.histogram.CountUpTo(f.Def(), f.bound))
+		}
+		f.series[i].update(valueOf(number, r.histogram.Count), day, step)
 	}
 }
 
@@ -185,7 +208,7 @@ func (f *followedFamily) findSeries(day *Day, moved bool) {
 		f.series = f.series[:0]
 	}
 	for i := len(f.series); i < f.Len(); i++ {
-		id := seriesID{strings.Join(f.Labels([]string{f.Def().Name}, i), labelSeparator), f.Start(i)}
+		id := seriesID{strings.Join(f.Labels([]string{f.name}, i), labelSeparator), f.Start(i)}
 		s, ok := known[id]
 		if !ok {
 			s = followedSeries{seriesID: id, index: len(day.Series)}

@@ -361,3 +361,13 @@ func TestOnlyGaugesThatReportsReadAreRecorded(t *testing.T) {
 	assert.False(t, isRecorded(collectors.LastEvent))
 	assert.True(t, isRecorded(&metric.Def{Type: metric.TypeCounter}))
 }
+
+func TestHistoryHasEveryBucketThatAReportReads(t *testing.T) {
+	for _, s := range reportedSeries() {
+		if s.UpTo > 0 {
+			bound, _ := RecordedBucket(s.Metric)
+			require.Equal(t, s.UpTo, bound, "the history records only one bucket of %s", s.Metric.Name)
+			require.Contains(t, s.Metric.Buckets, bound, s.Metric.Name)
+		}
+	}
+}
