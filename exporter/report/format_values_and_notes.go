@@ -193,6 +193,9 @@ func (r *Report) notes() (list []string) {
 	if note := r.userNote(); note != "" {
 		list = append(list, note)
 	}
+	if r.result.unrecorded != nil {
+		list = append(list, "Some values are missing, because "+unrecordedReason+".")
+	}
 	reported, _ := r.comparisonGap()
 	for _, gap := range r.gaps {
 		if gap != reported {

@@ -192,6 +192,9 @@ func (b *builder) itemRows(row Row, kpi int, groups []string, item string) []Row
 				row.Previous = math.NaN()
 			}
 			row.missing = missing
+			if b.result.unrecorded[cell{kpi, len(b.spans) + i, key.group}] {
+				row.missing = unrecordedBucket
+			}
 			if b.result.expired.isWrong(k, s, b.window) {
 				row.missing = b.expiredEvents()
 			}

@@ -121,6 +121,7 @@ type Result struct {
 	usersForgotten time.Time             // when the exporter last forgot its users; zero if that is unknown
 	otherZoneUntil time.Time             // the end of the last day that was recorded in another time zone; zero if none was
 	windows        recordedWindows       // nil unless the source is a HistorySource
+	unrecorded     map[cell]bool         // the cells that have no value, because an earlier release recorded some of their time
 	parts          partReader            // nil if the source cannot answer Query.Parts
 }
 

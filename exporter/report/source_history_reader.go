@@ -43,6 +43,10 @@ func newHistoryReader(h *HistorySource, q *Query) *historyReader {
 		for _, def := range module.Defs {
 			r.byMetric[def.Name] = &storedFamily{def: def}
 			r.families = append(r.families, r.byMetric[def.Name].typed())
+			if bound, name := history.RecordedBucket(def); bound > 0 {
+				r.byMetric[name] = &storedFamily{def: def}
+				r.families = append(r.families, storedBuckets{r.byMetric[name], bound})
+			}
 		}
 	}
 	noClock := func() int64 { return 0 }

@@ -20,6 +20,7 @@ type ledger struct {
 	// parts holds two lists for each KPI: the operands of its numerator and the operands of its
 	// denominator. Each operand is an index into terms.
 	parts          [][2][]int
+	unrecorded     [][]int // for each KPI, the terms that make it unknown if they grow; see term.unrecorded
 	aggregators    []*aggregator
 	boundaries     []int64    // start and end times of the spans in Unix nanoseconds, sorted
 	listBoundaries []int64    // the boundaries at which the KPIs that are lists are read too, sorted
@@ -36,7 +37,7 @@ type ledger struct {
 type snapshot [][]float64
 
 func newLedger(families []metric.Family, q *Query) *ledger {
-	l := &ledger{q: q, parts: make([][2][]int, len(q.KPIs))}
+	l := &ledger{q: q, parts: make([][2][]int, len(q.KPIs)), unrecorded: make([][]int, len(q.KPIs))}
 	for i := range q.KPIs {
 		k := &q.KPIs[i]
 		for side, c := range []collectors.Count{k.Numerator, k.Denominator} {
@@ -46,6 +47,12 @@ func newLedger(families []metric.Family, q *Query) *ledger {
 				t.isList = !hasChartValues(k)
 				t.requires = k.RequiredPerBot()
 				l.terms = append(l.terms, t)
+				if s.UpTo > 0 {
+					t.unrecorded = true
+					t.slots = map[string][]slot{}
+					l.unrecorded[i] = append(l.unrecorded[i], len(l.terms))
+					l.terms = append(l.terms, t)
+				}
 			}
 		}
 	}
@@ -164,6 +171,10 @@ func (l *ledger) evaluate(kpi, span int, from, to snapshot, result *Result) {
 	lead := l.leadingTerm(kpi)
 	groups := l.terms[lead].groups
 	for _, group := range groups[:min(len(groups), len(to[lead]))] {
+		if n, _ := l.sum(l.unrecorded[kpi], group, from, to); n > 0 {
+			result.markUnrecorded(cell{kpi, span, group})
+			continue
+		}
 		v, ok := l.sum(part, group, from, to)
 		if whole != nil {
 			n, known := l.sum(whole, group, from, to)

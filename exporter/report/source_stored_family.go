@@ -1,6 +1,8 @@
 package report
 
 import (
+	"slices"
+
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
@@ -49,4 +51,19 @@ func (f storedHistograms) Count(i int) uint64 { return uint64(f.values[i].Count(
 func (f storedHistograms) Read(i int, h *metric.HistogramValue) {
 	h.Count = f.Count(i)
 	h.Sum = f.values[i].Number()
+}
+
+// storedBuckets is a second family of a histogram. It has only the buckets, and storedHistograms has only the sum and the count.
+type storedBuckets struct {
+	*storedFamily
+	bound float64 // see history.RecordedBucket
+}
+
+func (storedBuckets) Count(int) uint64 { return 0 }
+
+func (f storedBuckets) Read(i int, h *metric.HistogramValue) {
+	within := uint64(f.values[i].Number())
+	h.Classic = make([]uint64, len(f.def.Buckets)+1)
+	h.Classic[slices.Index(f.def.Buckets, f.bound)] = within
+	h.Classic[len(f.def.Buckets)] = uint64(f.values[i].Count()) - within
 }

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"math"
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -15,6 +16,8 @@ type term struct {
 	by       []int // indexes of the labels to group by
 	isList   bool  // the KPI is a list that charts do not need; see hasChartValues
 	requires []*collectors.Signal
+	// unrecorded makes the term count the observations of a histogram whose bucket is unknown. See history.RecordedBucket.
+	unrecorded bool
 
 	groups []string          // the values of the labels to group by, encoded by joinLabels, in the order in which they appeared
 	slots  map[string][]slot // by group
@@ -144,10 +147,16 @@ func (a *aggregator) read(terms []term, at int64, withLists bool, to snapshot) {
 	}
 }
 
-// histogramValue returns the sum or the count of the histogram h, whichever the KPI's formula uses.
+// histogramValue returns the number that the term reads from the histogram h.
 func (t *term) histogramValue(h *metric.HistogramValue) float64 {
-	if t.series.Read == collectors.ReadSum {
+	switch {
+	case t.unrecorded:
+		return float64(h.Count) - float64(h.CountUpTo(t.series.Metric, math.Inf(1)))
+	case t.series.UpTo > 0:
+		return float64(h.CountUpTo(t.series.Metric, t.series.UpTo))
+	case t.series.Read == collectors.ReadSum:
 		return h.Sum
+	default:
+		return float64(h.Count)
 	}
-	return float64(h.Count)
 }

@@ -48,6 +48,8 @@ func (l *ChatLog) reason(signals ...*collectors.Signal) string {
 	var clauses, absent, withoutColumn, notInferred []string
 	for _, s := range signals {
 		switch {
+		case s == unrecordedBucket:
+			clauses = appendNew(clauses, unrecordedReason)
 		case l == nil && s.Events != "":
 			absent = appendNew(absent, s.Name+" ("+s.Events+")")
 		case l == nil:
