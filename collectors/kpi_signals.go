@@ -160,7 +160,7 @@ func (k KPI) Needs(s *Signal) bool {
 		})
 }
 
-// within reports whether s selects from the same metric as o and has all of the filters of o.
+// within reports whether s selects from the same metric as o and has all of the filters of o, including its bucket.
 func (s Series) within(o Series) bool {
 	for _, want := range o.Where {
 		if !slices.ContainsFunc(s.Where, func(m Match) bool {
@@ -169,5 +169,5 @@ func (s Series) within(o Series) bool {
 			return false
 		}
 	}
-	return s.Metric == o.Metric
+	return s.Metric == o.Metric && (o.UpTo == 0 || s.UpTo == o.UpTo)
 }

@@ -231,3 +231,64 @@ func TestHistoryIsFilledOnceAfterEachUpgrade(t *testing.T) {
 		}
 	}
 }
+
+// addHandovers adds three requests to each morning and each evening. A human agent accepts one of the three in time.
+func (p *dayScenario) addHandovers() {
+	add := func(kind event.Kind, chat string, at time.Time) {
+		e := event.New(kind, "/shop", strconv.Itoa(len(p.messages)), at)
+		e.Bot, e.Channel, e.Chat, e.User = "shop", "web", chat, chat
+		if kind == event.HandoverRequested {
+			e.Via = event.ViaTakeover
+		}
+		p.messages = append(p.messages, embedded.Message{Subject: "bot.events.shop.web", Stored: at, Data: e.AppendJSON(nil, "")})
+	}
+	for at := p.day(0).Add(6 * time.Hour); at.Before(p.day(29)); at = at.Add(12 * time.Hour) {
+		for _, wait := range []time.Duration{time.Minute, 10 * time.Minute, time.Hour} {
+			chat := "handover-" + strconv.Itoa(len(p.messages))
+			add(event.HandoverRequested, chat, at)
+			add(event.HandoverAccepted, chat, at.Add(wait))
+		}
+	}
+	slices.SortStableFunc(p.messages, func(a, b embedded.Message) int { return a.Stored.Compare(b.Stored) })
+}
+
+// The exporter is upgraded at noon on day 2, rolled back at noon on day 4, and upgraded again at noon on day 6.
+func TestServiceLevelIsUnknownOnTheDaysOfAnEarlierRelease(t *testing.T) {
+	for _, commit := range []string{"096f38d3", "6c3fae7b"} { // the last releases whose history has no buckets
+		t.Run(commit, func(t *testing.T) {
+			p, dir := newPastDays(t, "UTC"), t.TempDir()
+			p.addHandovers()
+			released := proctest.BuildRelease(t, commit, t.TempDir())
+			var d *serverProcess
+			cellOf := func(key string, first, last int) string {
+				status, report := d.Get(p.query(first, last) + "&format=csv")
+				require.Equal(t, http.StatusOK, status, report)
+				require.NotContains(t, report, "cannot be read")
+				_, row, found := strings.Cut(report, "\nHandover,"+key+",")
+				require.True(t, found, report)
+				return strings.Split(row, ",")[1]
+			}
+			for round, day := range []float64{2.5, 4.5, 6.5, 9.5} {
+				if d != nil {
+					require.Zero(t, d.Stop(syscall.SIGTERM))
+				}
+				broker, n := p.broker(day)
+				flags := []string{"--storage.path=" + dir, broker}
+				if round%2 == 0 {
+					d = waitForListener(t, proctest.Start(t, exec.Command(released, append(flags, "--web.listen-address=127.0.0.1:0")...)))
+				} else {
+					d = startServe(t, flags...)
+				}
+				d.waitForSequence(n)
+				d.Ready()
+				require.Equal(t, "1420.0", cellOf("Average wait for an operator", 0, int(day)), "up to day %v", day)
+			}
+			const third = "0.333333"
+			for day, want := range []string{"", "", "", third, "", "", "", third, third} {
+				require.Equal(t, want, cellOf("Service level", day, day), "day %d", day)
+			}
+			require.Equal(t, third, cellOf("Service level", 7, 8))
+			require.Empty(t, cellOf("Service level", 3, 8))
+		})
+	}
+}

@@ -41,7 +41,7 @@ var kpiRows = []struct {
 		"Human handover rate", "Chat handover rate", "Chats with requests", "Chats without requests", "Direct requests",
 	}},
 	{"Requests after operator button", `"operator":true`, []string{"Requests after operator button"}},
-	{"Handover wait time", `bot.handover.accepted"`, []string{"Average handover wait time", "Missed handover rate"}},
+	{"Handover wait time", `bot.handover.accepted"`, []string{"Average handover wait time", "Service level", "Missed handover rate"}},
 	{"Feedback ratings", `bot.feedback.given"`, []string{
 		"All reviewable requests", "Positive feedback", "Negative feedback", "Neutral feedback", "Positive feedback rate", "Chats by feedback",
 	}},
