@@ -110,21 +110,25 @@ func handoverBoard(b *board) {
 		b.kpi(collectors.ChatsHandoverRate).noValue(noRequest),
 		b.kpi(collectors.UsersHandoverRate).noValue(noRequest),
 		b.missedHandovers(),
+		b.kpi(collectors.ServiceLevel).noValue(noAccepted),
 		b.multiStat("Human agent responsiveness", "How quickly human agents respond, on average.\n\n"+
 			"- **Handover wait time**: from a request for a human agent until an agent accepts it or sends a message.\n"+
 			"- **Time to first message**: from the first request in a chat until the human agent's first message.",
 			collectors.WaitForOperator).
 			instant("time to first message", b.total(mean(collectors.HandoverFirstResponse)), units[collectors.UnitSeconds]...).
-			noValue(noAccepted),
+			noValue(noAccepted).withWidth(6),
 	)
 	b.line(8,
+		b.rateTrendOver(collectors.ServiceLevel, nil, smoothing).noValue(noAccepted),
 		b.bars("Handover requests over time", "Number of requests for a human agent, by cause.\n\n"+
 			"- **Direct**: the user asked explicitly.\n"+
 			"- **After fallback**: the bot had just failed to understand the user.\n"+
 			"- **After operator button**: the user clicked the button that requests a human "+
-			"agent.").partsOver(requests, cause, causes...).noValue(noRequest).withWidth(8),
+			"agent.").partsOver(requests, cause, causes...).noValue(noRequest),
+	)
+	b.line(6,
 		b.multiStat("Chats with and without requests", "Number of chats with and without a request for a human agent.",
-			collectors.ChatsWithRequests, collectors.ChatsWithoutRequests).noValue(noStartedChats).withWidth(6),
+			collectors.ChatsWithRequests, collectors.ChatsWithoutRequests).noValue(noStartedChats),
 		b.breakdown("Requests by cause", "Number of requests for a human agent, by cause.\n\n"+
 			"- **Direct**: the user asked explicitly.\n"+
 			"- **After fallback**: the bot had just failed to understand the user.\n"+

@@ -162,3 +162,31 @@ func TestUsualHandoverRateCoversTheSameBotsAsTheRate(t *testing.T) {
 	}
 	assert.Empty(t, chartLines(t, chart, h, day, end, "faq"))
 }
+
+// Prometheus can store the bound as "300" or as "300.0". The bot "partial" reports no human agents, "stopped" accepted
+// requests only before the range, and "native" has no classic histogram.
+func TestServiceLevelCountsSlowAndMissedHandoversAsLate(t *testing.T) {
+	growth := map[string]float64{`bot_handover_unanswered_total{bot="native"}`: 1, `bot_messages_total{sender="operator",bot="native"}`: 1}
+	for bot, hourly := range map[string]struct {
+		bound                    string
+		inTime, accepted, missed float64
+	}{
+		"v2": {"300", 6, 9, 1}, "v3": {"300.0", 8, 10, 0}, "slow": {"300.0", 0, 10, 0}, "partial": {"300.0", 0, 0, 10}, "tickets": {"300.0", 0, 0, 0},
+	} {
+		growth[`bot_handover_wait_seconds_bucket{le="`+hourly.bound+`",bot="`+bot+`"}`] = hourly.inTime
+		growth[`bot_handover_wait_seconds_bucket{le="3600.0",bot="`+bot+`"}`] = hourly.accepted
+		growth[`bot_handover_wait_seconds_count{bot="`+bot+`"}`] = hourly.accepted
+		growth[`bot_handover_unanswered_total{bot="`+bot+`"}`] = hourly.missed
+	}
+	growth[`bot_handover_unanswered_total{bot="stopped"}`] = 10
+	h, end := hourlyHistory(t, 2, growth)
+	h.Load(t, time.Hour, `bot_handover_wait_seconds_count{job="j",channel="web",bot="stopped"} 0 1x47`)
+	h.Load(t, time.Hour, `bot_handover_wait_seconds_bucket{job="j",channel="web",bot="stopped",le="300.0"} 0 1x47`)
+	tile := newBoard(Defaults(), handoverModule(), nil, nil).kpi(collectors.ServiceLevel)
+	for bots, percent := range map[string]float64{"v2": 60, "v3": 80, "v2|v3|partial|tickets": 70, "slow": 0, "stopped": 0} {
+		assert.InDeltaMapValues(t, map[string]float64{thisPeriod: percent}, shownLines(t, tile, h, end, bots), 1e-9, bots)
+	}
+	for _, bot := range []string{"partial", "tickets", "native"} {
+		assert.Empty(t, shownLines(t, tile, h, end, bot), bot)
+	}
+}

@@ -41,6 +41,7 @@ func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheu
 // Users can only read, adapt and trust a query if it is short.
 func TestQueriesAreShort(t *testing.T) {
 	const perSenderFilter = 130 // a filter selects the bots that send or lack the events for a KPI
+	const perBucket = 100       // the service level reads a bucket as its third counter
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		if strings.Contains(where, "/Firing alerts/") { // most of this query finds the likely cause, and the time range of each link
 			require.LessOrEqual(t, len(q.Expr), 1620, where)
@@ -73,7 +74,8 @@ func TestQueriesAreShort(t *testing.T) {
 			return
 		}
 		value, _, _ := strings.Cut(q.Expr, "\nand on () last_over_time(") // the check for a complete earlier period is on its own line
-		require.LessOrEqual(t, len(value), 400+perSenderFilter*strings.Count(value, " on (bot) "), where)
+		limit := 400 + perSenderFilter*strings.Count(value, " on (bot) ") + perBucket*strings.Count(value, ",le=~")
+		require.LessOrEqual(t, len(value), limit, where)
 	})
 }
 
