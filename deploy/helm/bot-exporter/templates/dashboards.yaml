@@ -7,7 +7,7 @@ chart's monitors nor its rules, the deduplication is removed, so the dashboards 
 {{- if $merge }}
 {{- $content = include "bot-exporter.sumAcrossRestarts" (dict "context" $ "text" $content "quote" `\"`) }}
 {{- else }}
-{{- $content = regexReplaceAll `max without \(instance, pod\) \(((?:[^()]|\((?:[^()]|\(\))*\))*)\)` $content "${1}" }}
+{{- $content = regexReplaceAll `max without \(instance, pod\) \(((?:[^()]|\((?:[^()]|\([^()]*\))*\))*)\)` $content "${1}" }}
 {{- end }}
 {{- $name := printf "%s-%s" (include "bot-exporter.fullname" $) (base $path | trimSuffix ".json" | trimPrefix "bot-") }}
 {{- with $.Values.dashboards.configMaps }}
