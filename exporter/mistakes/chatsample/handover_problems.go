@@ -81,8 +81,8 @@ func (s *Sample) tallyHandovers(since int64) tallies[pair, deskTally] {
 		}
 		lacksStart := c.kinds()&byUser == 0 && c.kinds().has(event.MessageBot) && !c.early
 		desk.startsMidChat = desk.startsMidChat || lacksStart && s.IsBrief()
-		for _, p := range c.parts[:c.size] {
-			h := p.handover
+		for i, p := range c.parts[:c.size] {
+			h := c.handovers[i]
 			if h.foundAt < since {
 				clear(h.found[:])
 			}
@@ -144,7 +144,7 @@ type warning struct {
 
 func (t *deskTally) warnings() []warning {
 	list := t.zoneWarnings()
-	for i, c := range causes {
+	for i, c := range &causes {
 		if !t.has(i) {
 			continue
 		}

@@ -55,9 +55,10 @@ func (t splitTally) problems() (list []Problem) {
 		if home.bot != other.bot {
 			field, value = "bot", other.bot
 		}
-		list = append(list, Problem{Bot: home.bot, split: key, Text: fmt.Sprintf("chats on channel %s are split, because their events of type %s have the %s %s; "+
+		text := fmt.Sprintf("chats on channel %s are split, because their events of type %s have the %s %s; "+
 			"use the same bot and channel throughout a chat, or let a mapping leave them out, so that the events inherit them",
-			home.channel, kinds, field, value)})
+			home.channel, kinds, field, value)
+		list = append(list, Problem{Bot: home.bot, Text: text, split: key})
 	}
 	return list
 }
