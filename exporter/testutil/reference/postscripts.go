@@ -60,13 +60,18 @@ func isReaction(ev timedEvent) bool {
 }
 
 // detectTypedRating makes the only unanswered user message a typed rating, if a csat.submitted event follows it closely.
+// Equal times do not count for the first message of a started chat.
 //
 // Decision: The typed rating also takes back a click before it, because it usually is the echo of that click.
 func (c *chat) detectTypedRating(ev timedEvent) {
 	if !c.needsAnswer() || len(c.unanswered) > 1 {
 		return
 	}
-	if delay := ev.at.Sub(c.unanswered[0]); delay > 0 && delay <= sameTurn {
+	delay := ev.at.Sub(c.unanswered[0])
+	if delay == 0 && c.started && c.userMessages == 1 {
+		return
+	}
+	if delay >= 0 && delay <= sameTurn {
 		c.isTypedRating = true
 		c.userMessages--
 		c.reply.ended = false
