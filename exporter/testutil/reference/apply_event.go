@@ -3,6 +3,7 @@ package reference
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -69,10 +70,31 @@ func (f *model) chatOf(ev timedEvent, key ChatKey, p pair) *chat {
 	switch {
 	case c == nil && ev.is(openingKinds...) && !f.isLateForItsChat(ev, key) && !f.isAgentsGoodbye(ev, key):
 		return f.open(ev, key, p)
-	case c != nil && ev.is(f.activities(ev.Channel)...):
+	case c != nil && (ev.is(f.activities(ev.Channel)...) || c.isHangUp(ev)):
 		f.recordActivity(c, ev)
 	}
 	return c
+}
+
+// isHangUp reports whether an event is the end of a call, and either comes less than 5 minutes after the last activity, or after
+// the caller was put through.
+//
+// Decision: An end that does not come after the last activity is no activity, so it never moves the start back.
+func (c *chat) isHangUp(ev timedEvent) bool {
+	if ev.kind != "chat.ended" || !strings.EqualFold(ev.Channel, "voice") || !ev.at.After(c.last) {
+		return false
+	}
+	return ev.at.Sub(c.last) < 5*time.Minute || c.isPutThrough()
+}
+
+// isPutThrough reports whether there was a takeover request or an acceptance, and no human agent has responded with a message.
+//
+// Decision: Without a takeover request, the human agent's last event must be handover.accepted.
+func (c *chat) isPutThrough() bool {
+	if c.askedForTakeover {
+		return !c.operatorReplied
+	}
+	return c.lastAcceptance != nil && !c.lastAcceptance.message
 }
 
 // activities returns the event kinds that keep a chat open on a channel. On messengers such as
