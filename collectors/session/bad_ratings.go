@@ -42,9 +42,9 @@ type chatLink struct {
 
 type handledChat struct {
 	closedAt   int64
-	cameBackAt int64 // 0 if there was no repeat contact
-	session    uint32
-	thumbs     int32 // thumbs up minus thumbs down
+	cameBackAt int64  // 0 if there was no repeat contact
+	session    uint32 // 0 if further ratings belong to a later chat with the same ID
+	thumbs     int32  // thumbs up minus thumbs down
 	pair       metric.Pair
 	badCSAT    bool
 }
@@ -82,6 +82,13 @@ func (t *State) closeHandled(f *Fact, i uint32, outcome Outcome, contact contact
 	c := t.chats.At(i)
 	key := t.chats.Key(i)
 	if !c.has(flagStarted) {
+		return
+	}
+	if c.has(flagSilent) {
+		// This chat is no repeat contact, so the record of an earlier chat with the same ID must still wait for the next chat.
+		if earlier := h.edit(key, t.clock); earlier != nil {
+			earlier.session = 0
+		}
 		return
 	}
 	if !isHandled(outcome) {
@@ -141,7 +148,7 @@ func (t *State) followHandled(f *Fact, person table.Key) {
 // rateHandled applies a rating to the closed chat with the given key, if that chat was contained or resolved.
 func (t *State) rateHandled(f *Fact, key uint64, rate func(*handledChat)) {
 	c := t.handled.edit(key, t.clock)
-	if c == nil {
+	if c == nil || c.session == 0 {
 		return
 	}
 	wasBad := c.ratedBadly()

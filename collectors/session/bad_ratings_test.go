@@ -91,6 +91,8 @@ func TestBadRatingsOfHandledChatsAreReportedForTheirOriginalTime(t *testing.T) {
 		"rated, then back":               {"ask answer down end 5m B: ask", "+1 at 0, +1 at 5 back"},
 		"back, then rated":               {"ask answer end 5m B: ask 1m A: down up", "+1 at 0, +1 at 5 back, -1 at 0, -1 at 5 back"},
 		"back before the timeout":        {"ask answer down 5m B: ask 26m", "+1 at 31, +1 at 31 back"},
+		"reopened, then back":            {"ask answer down end 1h open end 1h ask", "+1 at 0, +1 at 120 back"},
+		"reopened, then rated":           {"ask answer end 1h open end down csat2", ""},
 		"back too late":                  {"ask answer down end 72h B: ask", "+1 at 0"},
 		"back after another user's chat": {"ask answer end 1m bob-asks answer down end 1m B: ask", "+1 at 1"},
 	})

@@ -8,7 +8,8 @@ import (
 )
 
 // This file detects repeat contacts. Each chat is judged at most once, against the next chat of the
-// same person. A chat belongs to the first user who is known once the chat has started. If the
+// same person. A chat belongs to the first user who is known once the chat has started and has a
+// user message or a human agent, so opening the widget again is no repeat contact. If the
 // earlier chat is closed when the next chat starts, the person's record holds all that is needed to
 // judge it. If it is still open, the start of the next chat is stored, and the earlier chat is
 // judged when it closes, because its outcome and its last activity can still change.
@@ -46,7 +47,7 @@ func (t *State) contactOf(i uint32) contact {
 	if stored, ok := t.contacts.Get(t.contactKey(i)); ok {
 		return stored
 	}
-	if c := t.chats.At(i); c.isKnown() {
+	if c := t.chats.At(i); c.hasPerson() {
 		return contact{person: c.user}
 	}
 	return contact{}
@@ -107,7 +108,7 @@ func (t *State) judge(i uint32, contact contact, outcome Outcome) (cameBack bool
 func (t *State) assignOpenChats() {
 	var open []uint32
 	for i, used := range t.chats.Used() {
-		if used && t.chats.At(uint32(i)).isKnown() {
+		if used && t.chats.At(uint32(i)).hasPerson() {
 			open = append(open, uint32(i))
 		}
 	}

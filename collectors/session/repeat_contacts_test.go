@@ -24,6 +24,9 @@ func exchange(minute int, chat string) []step {
 	return []step{{minute, event.MessageUser, chat, "ada"}, {minute, event.MessageBot, chat, ""}}
 }
 
+// opening returns the start of a chat without a message.
+func opening(minute int, chat string) []step { return []step{{minute, event.ChatStarted, chat, "ada"}} }
+
 // contactLog applies steps to a State and lists the chats that came back.
 type contactLog struct {
 	state    *State
@@ -112,6 +115,19 @@ func TestEachChatIsJudgedOnceAgainstTheNextChat(t *testing.T) {
 			[][]step{exchange(0, "A"), question(1, "A", "bob"), exchange(day, "B"), question(day, "C", "bob")},
 			[]string{"A"}, []Outcome{Abandoned},
 		},
+		"opening the widget is no next chat": {
+			[][]step{exchange(0, "A"), opening(60, "B"), exchange(day, "C")}, []string{"A"}, []Outcome{Contained},
+		},
+		"opening the widget does not extend the window": {
+			[][]step{exchange(0, "A"), opening(2*day, "B"), exchange(4*day, "C")}, nil, nil,
+		},
+		"the window applies to the opening, and not to the first message": {
+			[][]step{exchange(0, "A"), opening(3*day-1, "B"), exchange(3*day+5, "B")}, []string{"A"}, []Outcome{Contained},
+		},
+		"a visitor logs in before the first message": {
+			[][]step{exchange(0, "A"), {{day, event.ChatStarted, "B", "visitor"}}, exchange(day+1, "B")},
+			[]string{"A"}, []Outcome{Contained},
+		},
 		"a chat that no user started is no next chat": {
 			[][]step{exchange(0, "A"), {{day, event.MessageBot, "B", "ada"}}}, nil, nil,
 		},
@@ -143,6 +159,57 @@ func TestOpenChatsOfAnOlderCheckpointAreJudgedOnce(t *testing.T) {
 	l.apply(step{15, event.MessageUser, "E", "ada"})
 	l.closeAll()
 	require.Equal(t, []string{"B", "C", "D"}, l.chats)
+}
+
+func TestAChatThatAnOlderReleaseAssignedAtItsStartIsNotAssignedAgain(t *testing.T) {
+	for _, without := range []string{"", ContactsSection} {
+		t.Run("without="+without, func(t *testing.T) {
+			l := newContactLog()
+			l.apply(step{0, event.MessageUser, "A", "ada"})
+			l.apply(step{1, event.ChatEnded, "A", "ada"})
+			l.apply(step{5, event.MessageUser, "B", "ada"})
+			l.apply(step{6, event.MessageUser, "C", "ada"})
+			// Up to 0.11.0, chat.started left a chat that belonged to its user and had no further flag.
+			b := l.state.chats.Edit(l.state.chats.Get(l.state.hash.hash('c', "shop", "web", "B").Hi))
+			b.messages = 0
+			b.flags = flagStarted
+			l.restart(t, without)
+			l.apply(step{7, event.MessageUser, "B", "ada"})
+			l.apply(step{120, event.MessageUser, "D", "ada"})
+			l.closeAll()
+			require.Equal(t, []string{"A", "C"}, l.chats)
+		})
+	}
+}
+
+func TestAChatIsIdentifiedOnceEvenWithoutAMessage(t *testing.T) {
+	describe := func(f *Fact) []string {
+		if !f.Identified {
+			return nil
+		}
+		return []string{f.Kind.String()}
+	}
+	checkScripts(t, Defaults(), describe, map[string]scriptCase{
+		"a visitor never writes":    {"open 1m end", "chat.started"},
+		"a visitor writes later":    {"open 1m ask", "chat.started"},
+		"an anonymous visitor":      {"open-unnamed 1m ask-unnamed", ""},
+		"a login without a message": {"open-unnamed 1m log-in 1m ask", "element.clicked"},
+		"a login after a message":   {"ask-unnamed 1m log-in 1m ask", "element.clicked"},
+		"another user":              {"ask 1m bob-asks", "message.user"},
+		"an answered postscript":    {"ask answer end 1m ask 1s answer", "message.user, message.bot"},
+	})
+}
+
+func TestAUserWhoIsErasedDuringASilentChatMakesNoRepeatContact(t *testing.T) {
+	l := newContactLog()
+	l.apply(step{0, event.MessageUser, "A", "ada"})
+	l.apply(step{60, event.ChatStarted, "B", "ada"})
+	l.state.Eraser().Erase("shop", "web", "ada")
+	key := l.state.hash.hash('u', "shop", "web", "ada")
+	require.Zero(t, countHashes(bytesOf(l.state), []uint64{key.Hi, key.Lo}))
+	l.apply(step{61, event.MessageUser, "B", "ada"})
+	l.closeAll()
+	require.Empty(t, l.outcomes)
 }
 
 func TestAChatThatReusesAStaleIndexIsNotItsOwnRepeatContact(t *testing.T) {

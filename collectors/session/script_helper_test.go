@@ -12,6 +12,10 @@ import (
 )
 
 var scriptEvents = map[string]event.Event{
+	"open":         {Kind: event.ChatStarted, User: "ada"},
+	"open-unnamed": {Kind: event.ChatStarted, Mapped: true},
+	"ask-unnamed":  {Kind: event.MessageUser, Mapped: true},
+	"log-in":       {Kind: event.ElementClicked, User: "ada", Mapped: true},
 	"ask":          {Kind: event.MessageUser, User: "ada"},
 	"bob-asks":     {Kind: event.MessageUser, User: "bob"},
 	"ask-on-phone": {Kind: event.MessageUser, User: "ada", Device: "mobile", Browser: "safari"},

@@ -45,7 +45,7 @@ func (f *model) apply(ev timedEvent) {
 		c.segment = firstOf(c.segment, ev.Segment)
 	}
 	id := f.identify(ev, c)
-	if c != nil && c.started && c.known.user != "" && c.contact == nil {
+	if c != nil && c.started && c.known.user != "" && c.contact == nil && c.isEngagedAfter(ev) {
 		f.assignToPerson(c, ev)
 	}
 	var seen *seenUser

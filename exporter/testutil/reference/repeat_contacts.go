@@ -12,10 +12,18 @@ type contact struct {
 	nextStart time.Time // earliest activity of the next chat, as known when that chat came to belong to the person
 }
 
+// isEngagedAfter reports whether a started chat has had a user message or is escalated, once the event has been applied.
+func (c *chat) isEngagedAfter(ev timedEvent) bool {
+	if ev.is("message.user", "message.operator") && !c.isPart(ev) {
+		return true
+	}
+	return c.userMessages > 0 || c.isEscalated() || ev.is("handover.requested", "handover.accepted")
+}
+
 // assignToPerson makes c the next chat of its user's previous chat. It is called once, as soon as c
-// has started and its user is known.
+// has started, its user is known, and it has a user message or is escalated.
 //
-// Decision: A chat stays with this person even if a later event names another user.
+// Decision: A chat stays with this person even if a later event names another user, or its only message turns out to be a typed rating.
 //
 // Decision: A person who is forgotten has no previous chat, even if that chat is still open.
 func (f *model) assignToPerson(c *chat, ev timedEvent) {
