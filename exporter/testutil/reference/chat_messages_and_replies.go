@@ -139,7 +139,7 @@ func (c *chat) isStale(ev timedEvent) bool {
 		return false
 	}
 	isNudge := func(at time.Time) bool { return at.Sub(first) >= longPause }
-	return c.waits || c.operatorPresent || c.isTypedRating || slices.ContainsFunc(c.unanswered, isNudge)
+	return c.waits || c.operatorPresent || c.isTypedRating || c.isOldThanks || slices.ContainsFunc(c.unanswered, isNudge)
 }
 
 // respond records a response time. An answer from the bot implies that the human agent has left the
@@ -173,6 +173,7 @@ func (f *model) userWrote(c *chat, ev timedEvent) {
 	}
 	f.series.add("bot_questions_total", f.currentPair(c).labels(nil), 1)
 	c.isTypedRating = false
+	c.isOldThanks = false
 	c.unanswered = []time.Time{ev.at}
 	if f.isOvertaken(c, ev) {
 		f.respond(c, "bot", ev.at, c.lastAnswer.at)

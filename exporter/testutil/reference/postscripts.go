@@ -39,6 +39,7 @@ func (f *model) startIfDue(c *chat, ev timedEvent) {
 	if !c.needsAnswer() || ev.at.Sub(c.unanswered[0]) >= longPause {
 		c.first = ev.at
 	}
+	c.isOldThanks = ev.kind == "message.user" && c.needsAnswer() && ev.at.Sub(c.unanswered[0]) > time.Minute
 	switch {
 	case !ev.is("message.user", "element.clicked"), !f.isPostscript(ev, c.key):
 		f.start(c, ev)
