@@ -73,7 +73,7 @@ func (p *phrases) message(f *session.Fact) {
 	case f.IsFirstAnswer:
 		p.add("responded after %s", formatDuration(f.Response))
 	case f.IsStaleAnswer:
-		p.add("probably a notice or a survey, so it has no response time")
+		p.add("probably a notice, a survey or the answer to a later message, so it has no response time")
 	case f.Proactive:
 		p.add("proactive message")
 	default:

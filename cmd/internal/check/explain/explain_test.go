@@ -99,7 +99,7 @@ func TestEventsOfChatAreExplained(t *testing.T) {
 		{0, event.Event{Kind: event.ChatEnded, Chat: "b"}, "chat.ended: chat closed; outcome: unengaged, duration: 0s, user messages: 0"},
 		{time.Minute, event.Event{Kind: event.MessageUser, Chat: "b", User: "ada"}, "message.user: follows the end of its chat, so it starts a new chat only if somebody reacts; awaiting a response; user counted as active"},
 		{time.Second, event.Event{Kind: event.CSATSubmitted, Chat: "b", Score: 4}, "csat.submitted: CSAT rating 4; user counted as active"},
-		{time.Hour / 4, event.Event{Kind: event.MessageBot, Chat: "b"}, "message.bot: probably a notice or a survey, so it has no response time"},
+		{time.Hour / 4, event.Event{Kind: event.MessageBot, Chat: "b"}, "message.bot: probably a notice, a survey or the answer to a later message, so it has no response time"},
 	} {
 		have := explainer.sendAfter(step.after, step.event)
 		_, have, _ = strings.Cut(have, " web ")
