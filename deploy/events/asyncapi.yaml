@@ -120,7 +120,7 @@ components:
     chat.ended:
       name: bot.chat.ended
       title: chat.ended
-      summary: The chat was closed explicitly. Without this event, a chat ends when it times out.
+      summary: The whole conversation ends, including the human agent's part. Otherwise, the chat times out.
       contentType: application/cloudevents+json
       payload:
         $ref: './chat.ended.schema.json'

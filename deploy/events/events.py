@@ -59,7 +59,7 @@ class ChatStarted(Common):
 
 
 class ChatEnded(Common):
-    """The chat was closed explicitly. Without this event, a chat ends when it times out."""
+    """The whole conversation ends, including the human agent's part. Otherwise, the chat times out."""
 
     chat: str
     """ID of the chat. Use the same ID for all events of a conversation."""

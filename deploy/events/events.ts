@@ -41,7 +41,7 @@ export interface ChatStarted extends Common {
   user: string;
 }
 
-/** The chat was closed explicitly. Without this event, a chat ends when it times out. */
+/** The whole conversation ends, including the human agent's part. Otherwise, the chat times out. */
 export interface ChatEnded extends Common {
   /** ID of the chat. Use the same ID for all events of a conversation. */
   chat: string;
