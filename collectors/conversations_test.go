@@ -160,6 +160,26 @@ func TestConversationsCountTheSameWithARestartAfterEachEvent(t *testing.T) {
 	}
 }
 
+func TestConversationsCountTheSameOnAChannelBeyondTheLabelLimit(t *testing.T) {
+	for _, s := range readStories(t) {
+		t.Run(s.title, func(t *testing.T) {
+			cfg := Defaults()
+			cfg.MaxChannels = 1
+			r := newReplayer(cfg)
+			r.apply([]byte(evOn("kiosk", -1, "custom", `"event":"takes the only label value"`)))
+			var counts storyCounts
+			r.set.OnFact(func(f *session.Fact) {
+				assert.True(t, f.Kind == event.None || f.OtherChannel, "the channel must be beyond the limit")
+				counts.add(f)
+			})
+			for _, line := range s.events {
+				r.apply([]byte(line))
+			}
+			assert.Equal(t, s.counts, counts.lines())
+		})
+	}
+}
+
 func TestDeadBotThatEndsEveryChatHidesOneMessageOfEachUser(t *testing.T) {
 	const users, attempts = 10, 25
 	var events []string
