@@ -95,7 +95,7 @@ func TestEventsOfChatAreExplained(t *testing.T) {
 		{time.Hour, event.Event{Kind: event.MessageUser, User: "ada"}, "message.user: new chat opened with the ID of an earlier chat; awaiting a response; repeat contact (the user's previous chat was escalated); returning user"},
 		{0, event.Event{Kind: event.ChatEnded, HasTime: true, Time: 1}, "chat.ended: event time is too far in the past, so the time at which it was stored is used instead; chat closed; outcome: abandoned, duration: 0s, user messages: 1"},
 		{0, event.Event{Kind: event.MessageBot, Chat: "b", Proactive: true}, "message.bot: chat opened, but not counted until the user acts; proactive message"},
-		{time.Minute, event.Event{Kind: event.ElementClicked, Chat: "b", User: "ada", Title: "Yes"}, `element.clicked: chat is now counted; user replied to the proactive message; user clicked "Yes"; repeat contact (the user's previous chat was abandoned); user counted as active`},
+		{time.Minute, event.Event{Kind: event.ElementClicked, Chat: "b", User: "ada", Title: "Yes"}, `element.clicked: chat is now counted; user replied to the proactive message; user clicked "Yes"; user counted as active`},
 		{0, event.Event{Kind: event.ChatEnded, Chat: "b"}, "chat.ended: chat closed; outcome: unengaged, duration: 0s, user messages: 0"},
 		{time.Minute, event.Event{Kind: event.MessageUser, Chat: "b", User: "ada"}, "message.user: follows the end of its chat, so it starts a new chat only if somebody reacts; awaiting a response; user counted as active"},
 		{time.Second, event.Event{Kind: event.CSATSubmitted, Chat: "b", Score: 4}, "csat.submitted: CSAT rating 4; user counted as active"},
