@@ -56,7 +56,7 @@ func TestSegmentTableMatchesTheEvents(t *testing.T) {
 		return event.Event{Kind: event.LLMCalled, Provider: "p", Model: "m", HasCost: true, Cost: 1.5e9, Currency: currency, Segment: segment}
 	}
 	l.segmentChats(logStart, "acme", 2, 1)
-	l.exchange(logStart, "shop", "u", event.Event{Kind: event.MessageUser, Segment: "acme"}, vote(2), call("", "EUR"))
+	l.exchange(logStart, "shop", "u", vote(2), event.Event{Kind: event.MessageUser, Segment: "acme"}, call("", "EUR"))
 	l.exchange(logStart, "shop", "u", event.Event{Kind: event.MessageBot, Segment: "acme"}, vote(5), call("batch", "USD"))
 	l.segmentChats(logStart, "globex", 1, 0)
 	l.exchange(logStart, "shop", "u")
