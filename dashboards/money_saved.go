@@ -85,6 +85,7 @@ func (b *board) moneySaved() *panel {
 		"with the `value` setting of bot-dashboards.\n\n"+
 		"A chat counts if its outcome was \"contained\" or \"resolved\" and its user did not return within 72 hours. \"LLM cost "+
 		"per chat\" is the total LLM cost in each currency divided by the number of these chats.\n\n"+
+		"A user who leaves at a menu counts as contained, so the amount is too high for bots with menus or forms.\n\n"+
 		"Costs in other currencies and LLM calls with an unknown price are listed but not subtracted.\n\n"+
 		"Badly rated chats count too, because the metrics do not link ratings to outcomes. A report from events leaves them out.").
 		instant(currency, net(""), decimals(2)).

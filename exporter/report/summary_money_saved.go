@@ -128,6 +128,7 @@ func (r *Report) moneySaved() Table {
 func (r *Report) moneySavedNote(foreign []string) string {
 	note := "Net savings are the value of the chats without repeat contact, minus all LLM costs in the same currency. A " +
 		"chat without repeat contact was contained or resolved, and its user did not return within " + formatWindow(r.recontact) + "."
+	note += " A user who leaves at a menu counts as contained, so the savings are too high for bots with menus or forms."
 	if r.result.Summary.BadlyRated == nil {
 		note += " Badly rated chats count too, because Prometheus cannot link ratings to outcomes. A report from events leaves them out."
 	} else {
