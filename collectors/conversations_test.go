@@ -64,11 +64,13 @@ func storyEvent(t *testing.T, channel, line string) string {
 	fields := strings.Fields(line)
 	at, err := time.ParseDuration(fields[0])
 	require.NoError(t, err)
-	name, message, _ := strings.Cut(fields[1], "#")
+	name, chat, _ := strings.Cut(fields[1], "@")
+	name, message, _ := strings.Cut(name, "#")
 	require.Contains(t, storyKinds, name)
 	kind := storyKinds[name]
 	data := fmt.Sprintf(`"user":"ada","message":%q%s`, message, kind[1])
-	return withTime(at.Seconds(), evOn(channel, at.Seconds(), kind[0], data))
+	text := withTime(at.Seconds(), evOn(channel, at.Seconds(), kind[0], data))
+	return strings.Replace(text, `"chat":"`, `"chat":"`+chat, 1)
 }
 
 // storyCounts collects the counts of a story from its facts.

@@ -24,7 +24,22 @@ func (c *chat) isHangUp(f *Fact) bool {
 // isPutThrough reports whether the caller is on hold or talks to a human agent, without a transcript that shows for how long.
 func (c *chat) isPutThrough() bool {
 	if c.has(flagTakeover) {
-		return !c.has(flagResponded)
+		return !c.has(flagResponded) && !c.isBackWithBot()
 	}
 	return c.has(flagEarlyOperator) && !c.has(flagOperatorWrote)
+}
+
+// isBackWithBot reports whether the bot has answered the caller's latest question, which came after the takeover request.
+func (c *chat) isBackWithBot() bool {
+	return c.unanswered > c.requested && !c.has(flagUnanswered|flagOperator)
+}
+
+// hangUp extends call i to its end. If the caller has already called again, the end is late, so that call stays a repeat contact.
+func (t *State) hangUp(f *Fact, i uint32, c *chat) {
+	next := t.contactOf(i).nextStart
+	if next != 0 && t.users.isRepeatContact(minuteOf(c.last), next) {
+		stored, _ := t.contacts.Put(t.contactKey(i))
+		stored.nextStart = max(next, minuteOf(f.At))
+	}
+	c.touch(f.At, t.clock)
 }

@@ -70,7 +70,10 @@ func (f *model) chatOf(ev timedEvent, key ChatKey, p pair) *chat {
 	switch {
 	case c == nil && ev.is(openingKinds...) && !f.isLateForItsChat(ev, key) && !f.isAgentsGoodbye(ev, key):
 		return f.open(ev, key, p)
-	case c != nil && (ev.is(f.activities(ev.Channel)...) || c.isHangUp(ev)):
+	case c != nil && c.isHangUp(ev):
+		f.keepRedial(c, ev)
+		f.recordActivity(c, ev)
+	case c != nil && ev.is(f.activities(ev.Channel)...):
 		f.recordActivity(c, ev)
 	}
 	return c
@@ -90,9 +93,12 @@ func (c *chat) isHangUp(ev timedEvent) bool {
 // isPutThrough reports whether there was a takeover request or an acceptance, and no human agent has responded with a message.
 //
 // Decision: Without a takeover request, the human agent's last event must be handover.accepted.
+//
+// Decision: A caller is no longer put through once the bot has answered a question that came after the request.
 func (c *chat) isPutThrough() bool {
 	if c.askedForTakeover {
-		return !c.operatorReplied
+		isBackWithBot := c.lastQuestion.After(c.firstTakeover) && len(c.unanswered) == 0 && !c.operatorPresent
+		return !c.operatorReplied && !isBackWithBot
 	}
 	return c.lastAcceptance != nil && !c.lastAcceptance.message
 }

@@ -180,5 +180,7 @@ func (f *model) userWrote(c *chat, ev timedEvent) {
 		c.unanswered = nil
 		c.lastAnswer.used = true
 		c.reply = reply{messages: []*message{c.lastAnswer.message}}
+		return
 	}
+	c.lastQuestion = ev.at
 }

@@ -33,6 +33,7 @@ type chat struct {
 	userMessages  int
 
 	unanswered     []time.Time         // times of the unanswered user messages
+	lastQuestion   time.Time           // the latest question whose answer did not overtake it
 	isOldThanks    bool                // the first unanswered message is a postscript, and the next started the chat over a minute later
 	isTypedRating  bool                // the only unanswered message is a CSAT rating
 	lastMessage    map[string]*message // latest message by sender

@@ -37,6 +37,15 @@ func (f *model) assignToPerson(c *chat, ev timedEvent) {
 	p.lastChat = c.contact
 }
 
+// keepRedial is called before a hang-up extends a call.
+//
+// Decision: If the next chat is a repeat contact without that extension, it stays a repeat contact.
+func (f *model) keepRedial(c *chat, hangUp timedEvent) {
+	if c.contact != nil && c.contact.hasNext && f.isSoonAfter(c.last, c.contact.nextStart) && hangUp.at.After(c.contact.nextStart) {
+		c.contact.nextStart = hangUp.at
+	}
+}
+
 // closeContact records the outcome of a chat that closes, if the chat belongs to a person.
 func (f *model) closeContact(c *chat, outcome string) {
 	if c.contact != nil {
@@ -54,8 +63,12 @@ func (f *model) judge(c *contact, p pair) {
 	if c.outcome == "" || !c.hasNext {
 		return
 	}
-	since := minuteOf(c.nextStart) - minuteOf(c.last)
-	if since >= 0 && since < int64(f.opt.RecontactWindow/time.Minute) {
+	if f.isSoonAfter(c.last, c.nextStart) {
 		f.series.add("bot_chats_recontacted_total", p.labels(labels{"outcome": c.outcome}), 1)
 	}
+}
+
+func (f *model) isSoonAfter(last, nextStart time.Time) bool {
+	since := minuteOf(nextStart) - minuteOf(last)
+	return since >= 0 && since < int64(f.opt.RecontactWindow/time.Minute)
 }
