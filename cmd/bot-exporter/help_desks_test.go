@@ -58,7 +58,7 @@ var miscountedDesks = []deskSetUp{
 			}
 			c.end("solved")
 		}},
-		warning: `email, a human agent answered after the chat had timed out.* at least 48h`,
+		warning: `email, the user and a human agent went on after the chat had timed out.* at least 48h`,
 	},
 	{
 		name: "a user confirms after the timeout",
@@ -78,7 +78,7 @@ var miscountedDesks = []deskSetUp{
 			c.send(time.Minute, "wrote")["outbound"] = true
 			c.send(time.Minute, "solved")["outbound"] = true
 		}},
-		warning: `whatsapp, a human agent began the conversation.* leave out the conversations`,
+		warning: `whatsapp, a human agent began the conversation.* leave out all events`,
 		mapping: `select(.outbound | not) | %s`,
 	},
 	{
@@ -126,7 +126,7 @@ var miscountedDesks = []deskSetUp{
 			c.send(3*time.Second, "closed")
 			c.send(c.upTo(20*time.Second), "answer")
 		}},
-		warning: `web, the bot replied just after chat.ended.* or not at all`,
+		warning: `web, the bot's reply arrived just after chat.ended.* or not at all`,
 		mapping: `select(.event != "closed") | %s`,
 	},
 	{
@@ -189,9 +189,10 @@ var healthyDesks = []deskSetUp{
 		c.accept()
 		c.send(c.upTo(48*time.Hour), "wrote")
 	}}},
-	{name: "users leave the queue", helpDesk: helpDesk{share: 25, deskStory: func(c *deskChat) {
-		c.send(time.Minute, "closed")
+	{name: "most users leave the queue", helpDesk: helpDesk{share: 65, deskStory: func(c *deskChat) {
+		c.send(c.upTo(10*time.Minute), "closed")
 		c.send(time.Minute, "joined")
+		c.send(time.Minute, "wrote")
 		c.miss()
 	}}},
 	{name: "agents clean up expired requests", helpDesk: helpDesk{share: 25, deskStory: func(c *deskChat) {

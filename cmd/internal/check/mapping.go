@@ -24,6 +24,7 @@ type mappingTrial struct {
 	linter     *lint.Linter      // accepts events that have yet to inherit
 	wording    *strings.Replacer // words findings in terms of the program's outputs instead of CloudEvents
 
+	start    int64 // time of the first valid event
 	messages int
 	types    []typeTally
 	subjects map[string]*subjectTally
@@ -100,6 +101,7 @@ func (c *checker) checkForeign(where position, m *stream.Message) {
 			out.SetID(&e)
 			var skip bool
 			findings, skip = c.inherit(where, message, &e, findings)
+			t.start = cmp.Or(t.start, t.unknown.now)
 			if skip {
 				continue
 			}
@@ -113,7 +115,9 @@ func (c *checker) checkForeign(where position, m *stream.Message) {
 			failed = true
 			continue
 		}
-		if isRepeated && c.filter.excluded == excluded && c.explainer.CountedAgain() {
+		// Sooner than that, an event can only have repeated an event that was left out.
+		outlastsWindow := time.Duration(t.unknown.now-t.start) >= c.kpis.Session.DedupWindow
+		if isRepeated && outlastsWindow && c.filter.excluded == excluded && c.explainer.CountedAgain() {
 			t.mistakes.lateRepeats++
 		}
 		t.addEvent(&e)

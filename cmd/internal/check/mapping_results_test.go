@@ -86,6 +86,7 @@ func TestOutputForRightAndWrongResults(t *testing.T) {
 		{"some users ask twice", `.e, (select(.step == 3 and .n % 3 == 0) | .e)`, ""},
 		{"a rating with the next chat's ID", `.e, (select(.n == 2) | .e | select(.score) | .score = 1)`, ""},
 		{"fallbacks", `.e + if .step == 1 and .n < 3 then {fallback: true} else {} end`, ""},
+		{"a retry of an event that was left out", `select(.n == 0 and .step == 0) | .e | ({type: "message.operator", chat, time, id: 1} as $retried | $retried, ., .type = "message.bot", $retried)`, ""},
 		{"late repetitions", `select(.step < 2 and .n % 10 == 0) | .e + {chat: 1, user: 1, id: 1}`, ""},
 		{"error values", `if .step > 1 then error(.e.type) elif .n == 0 then error("\u001b[2J\n" + "x" * 200) else .e end`, ""},
 	} {

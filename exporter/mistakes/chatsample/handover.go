@@ -83,6 +83,12 @@ func (s *step) missesChat() bool {
 
 func (s *step) followsTimeout() bool { return s.phase == withDesk && s.missesChat() }
 
+// answersLate reports whether the event follows a wait that has timed out. After a week, it rather begins another conversation.
+func (s *step) answersLate() bool { return s.followsTimeout() && s.isWaiting && s.longestPause < Week }
+
+// followsEnd reports whether chat.ended has closed the chat while the user was waiting.
+func (s *step) followsEnd() bool { return s.phase == endedAtDesk && s.isWaiting && s.missesChat() }
+
 func (s *step) agentWasRecent() bool { return s.Clock-s.agentSeen < LongestClosure }
 
 // apply updates s.handover with the event.
@@ -100,7 +106,8 @@ func (s *step) apply() {
 		s.isCut = false
 	case byAgent.has(s.Kind):
 		s.agentSeen = s.Clock
-		s.isWaiting = s.isWaiting && !s.Accepted && s.Kind != event.MessageOperator
+		isLateAnswer := s.Kind == event.MessageOperator && s.phase == withDesk
+		s.isWaiting = s.isWaiting && !s.Accepted && !isLateAnswer
 	case s.answersUser() && s.followsTimeout():
 		s.phase = withBot
 		s.hasReturned = s.hasReturned || s.agentWasRecent()
@@ -154,7 +161,7 @@ func (s *step) beginHandover() {
 	}
 	s.session = s.Session
 	s.requestedAt = s.At
-	s.isWaiting = !s.Accepted
+	s.isWaiting = !s.Accepted && s.agent.at < s.At
 	s.userAt = s.At
 	s.longestPause = 0
 }
@@ -165,6 +172,8 @@ func (s *step) end() {
 		s.phase = withBot
 	case s.phase == withDesk:
 		s.phase = endedAtDesk
+	case s.phase == endedAtDesk:
+		s.isWaiting = s.isWaiting && s.agentSeen < s.requestedAt // The help desk has closed its case too.
 	}
 	if s.Session == 0 {
 		return

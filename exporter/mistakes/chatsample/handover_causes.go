@@ -12,6 +12,7 @@ type cause struct {
 	inAnyChat  bool                  // the cases are among all chats, and not only among the handovers
 
 	effect string
+	unless string // describes a healthy help desk that has the same events; may be empty
 	remedy string // a bot and channel gets one warning for each remedy
 }
 
@@ -21,42 +22,83 @@ type evidence struct {
 	*deskTally
 }
 
-// Remedies that several causes have. The warning adds a value to raiseTimeout.
+// Texts that several causes have. The warning adds a value to raiseTimeout.
 const (
-	raiseTimeout = "unless those users had left, set chats.operator_timeout to more than the help desk's longest closure, and to at least"
+	usersHadLeft = "those users had left"
+	raiseTimeout = "set chats.operator_timeout to more than the help desk's longest closure, and to at least"
 	omitEnd      = "do not send chat.ended when the bot hands over"
-	correctTimes = `unless the events really arrive that late, add the time zone, as in time: (.ts + " Europe/Berlin") in a mapping, ` +
-		"or omit the time"
+	correctTimes = `add the time zone, as in time: (.ts + " Europe/Berlin") in a mapping, or omit the wrong times`
 )
 
-// inSomeHandovers tolerates 2% of the handovers.
-func inSomeHandovers(e evidence) bool { return e.cases >= max(minSplitChats, e.requests/50) }
-
-const causeCount = 10
-
-var causes = [causeCount]cause{
-	agentWritesAfterTimeout, agentAcceptsAfterTimeout, userConfirmsAfterTimeout, agentFollowsEnd, requestFollowsEnd,
-	acceptanceOvertakesRequest, agentIsDatedEarly, agentHasLeft, replyFollowsEnd, agentBeginsChat,
+// inHandovers reports whether the cases are at least a percentage of the handovers, and too many for chance.
+func (e evidence) inHandovers(percent int) bool {
+	return e.cases >= max(minSplitChats, e.requests*percent/100)
 }
 
-// The help desk is closed at night or on weekends, or its cases last for days.
-var agentWritesAfterTimeout = cause{
-	kinds: byAgent,
+// inSomeWaits tolerates only 1% of the handovers and a case by chance, because a few long waits change the average.
+func inSomeWaits(e evidence) bool { return e.cases >= minSplitChats+e.requests/100 }
+
+// inAnswered is like inHandovers for the handovers with a human agent. One case is enough if other channels have the same fault.
+func (e evidence) inAnswered(percent int) bool {
+	excess := 2*e.casesOfDesk - e.desk.answered
+	return 100*e.cases > percent*e.answered && max(e.cases, excess) >= minChats
+}
+
+const causeCount = 12
+
+var causes = [causeCount]cause{
+	timesDisagree, agentWritesAfterTimeout, agentAcceptsAfterTimeout, caseOutlastsChat, userConfirmsAfterTimeout, botEndsWaitingChat,
+	agentsAlwaysFollowEnd, requestFollowsEnd, acceptanceOvertakesRequest, agentHasLeft, replyFollowsEnd, agentBeginsChat,
+}
+
+// One service writes local time. This also works for a file without stored times, whether or not it is sorted.
+var timesDisagree = cause{
+	kinds: byAgent | 1<<event.HandoverRequested | 1<<event.MessageUser,
 	occurs: func(s *step) bool {
-		isAwaited := s.isWaiting || s.UserMessages > 0 // A closing note that nobody answers changes no count.
-		return s.followsTimeout() && isAwaited && s.Kind == event.MessageOperator
+		switch s.Kind {
+		case event.HandoverRequested:
+			return s.isTakeover() && s.requestedAt == 0 && isZoneOffset(s.At-s.agent.at)
+		case event.MessageUser:
+			return s.phase == withDesk && isZoneOffset(s.agent.at-s.At)
+		}
+		return s.Accepted && isZoneOffset(s.requestedAt-s.At)
 	},
-	isFrequent: inSomeHandovers,
-	effect:     "a human agent answered after the chat had timed out, so handovers count as missed or chats are split",
+	isRefuted:  func(s *step) bool { return s.Wait > 0 },
+	isFrequent: func(e evidence) bool { return e.inHandovers(25) },
+	effect:     "the times of the human agent and the user are hours apart, so the waits are wrong",
+	remedy:     correctTimes,
+}
+
+func isZoneOffset(difference int64) bool {
+	return difference >= longPause && difference <= maxZoneOffset
+}
+
+// The help desk is closed at night or on weekends.
+var agentWritesAfterTimeout = cause{
+	kinds:      1 << event.MessageOperator,
+	occurs:     (*step).answersLate,
+	isFrequent: inSomeWaits,
+	effect:     "a human agent answered after the chat had timed out, so those handovers count as missed",
+	unless:     usersHadLeft,
 	remedy:     raiseTimeout,
 }
 
 // If the help desk reports messages, an acceptance without a message only cleans up the queue.
 var agentAcceptsAfterTimeout = cause{
 	kinds:      1 << event.HandoverAccepted,
-	occurs:     func(s *step) bool { return s.followsTimeout() && s.isWaiting },
-	isFrequent: func(e evidence) bool { return e.withKind[event.MessageOperator] == 0 && inSomeHandovers(e) },
-	effect:     "a human agent accepted after the chat had timed out, so they count as missed",
+	occurs:     (*step).answersLate,
+	isFrequent: func(e evidence) bool { return e.withKind[event.MessageOperator] == 0 && inSomeWaits(e) },
+	effect:     "a human agent accepted after the chat had timed out, so those handovers count as missed",
+	unless:     usersHadLeft,
+	remedy:     raiseTimeout,
+}
+
+// Cases last for days, as they do by email. A closing note that nobody answers changes no count.
+var caseOutlastsChat = cause{
+	kinds:      1 << event.MessageOperator,
+	occurs:     func(s *step) bool { return s.followsTimeout() && s.UserMessages > 0 },
+	isFrequent: func(e evidence) bool { return e.inHandovers(2) },
+	effect:     "the user and a human agent went on after the chat had timed out, so those chats count more than once",
 	remedy:     raiseTimeout,
 }
 
@@ -67,22 +109,37 @@ var userConfirmsAfterTimeout = cause{
 	isRefuted: func(s *step) bool {
 		return (s.isReply() || s.isTakeover()) && s.Clock-s.foundAt < longPause
 	},
-	isFrequent: func(e evidence) bool { return e.cases >= minChats && 4*e.cases > e.returned && inSomeHandovers(e) },
+	isFrequent: func(e evidence) bool { return e.cases >= minChats && 4*e.cases > e.returned && e.inHandovers(2) },
 	effect:     "the user replied to a human agent after the chat had timed out, so the reply counts as an abandoned chat",
 	remedy:     raiseTimeout,
 }
 
-// The bot closes its own session at the transfer. Some users also leave the queue just before their turn.
-var agentFollowsEnd = cause{
-	kinds:  byAgent,
-	occurs: func(s *step) bool { return s.phase == endedAtDesk && s.isWaiting && s.missesChat() },
-	isFrequent: func(e evidence) bool {
-		excess := 2*e.casesOfDesk - e.desk.answered
-		return 2*e.cases > e.answered && max(e.cases, excess) >= minChats
+// The bot closes its own session at the transfer, or while the user waits. Users who leave the queue take longer, and write no more.
+var botEndsWaitingChat = cause{
+	kinds: byAgent | 1<<event.MessageUser,
+	occurs: func(s *step) bool {
+		if s.Kind == event.MessageUser {
+			return s.followsEnd() && s.Clock-s.agentSeen < longPause
+		}
+		return s.followsEnd() && s.endedAt-s.requestedAt <= minute/2
 	},
-	effect: "a human agent answered after chat.ended, so they count as missed",
-	remedy: omitEnd,
+	isFrequent: func(e evidence) bool { return e.inAnswered(50) },
+	effect:     agentFollowsEnd,
+	unless:     usersHadLeft,
+	remedy:     omitEnd,
 }
+
+// Even an understaffed help desk reaches some users in time.
+var agentsAlwaysFollowEnd = cause{
+	kinds:      byAgent,
+	occurs:     (*step).followsEnd,
+	isFrequent: func(e evidence) bool { return e.inAnswered(90) },
+	effect:     agentFollowsEnd,
+	unless:     usersHadLeft,
+	remedy:     omitEnd,
+}
+
+const agentFollowsEnd = "a human agent answered after chat.ended, so those handovers count as missed"
 
 // The bot closes its own session, and then the help desk reports the request.
 var requestFollowsEnd = cause{
@@ -90,8 +147,8 @@ var requestFollowsEnd = cause{
 	occurs: func(s *step) bool {
 		return s.isTakeover() && s.FirstRequest && s.endedAt != 0 && s.At-s.endedAt <= sameTurn
 	},
-	isFrequent: func(e evidence) bool { return e.cases >= minChats && 10*e.cases > e.requests },
-	effect:     "the request came just after chat.ended, so the chat counts twice",
+	isFrequent: func(e evidence) bool { return e.cases >= minChats && e.inHandovers(10) },
+	effect:     "the request came just after chat.ended, so those chats count twice",
 	remedy:     omitEnd,
 }
 
@@ -99,46 +156,30 @@ var requestFollowsEnd = cause{
 var acceptanceOvertakesRequest = cause{
 	kinds:      1 << event.HandoverRequested,
 	occurs:     func(s *step) bool { return s.isNewHandover() && !s.Accepted && s.agent.at >= s.At },
-	isFrequent: inSomeHandovers,
-	effect:     "the acceptance arrived before the request, so they count as missed or as slow",
-	remedy:     "send the request sooner, or yield the acceptance from a later message, with its own time",
+	isFrequent: func(e evidence) bool { return e.inHandovers(2) },
+	effect:     "the acceptance arrived before the request, so those handovers count as missed or as slow",
+	remedy:     "send the request sooner, or yield the agent's events from a later message, with their own times",
 }
-
-// The help desk writes local time. If a file is sorted by time, its events even precede the request.
-var agentIsDatedEarly = cause{
-	kinds: byAgent | 1<<event.HandoverRequested,
-	occurs: func(s *step) bool {
-		if s.isTakeover() {
-			return s.requestedAt == 0 && isZoneOffset(s.At-s.agent.at)
-		}
-		return s.Accepted && isZoneOffset(s.requestedAt-s.At)
-	},
-	isRefuted:  func(s *step) bool { return s.Wait > 0 },
-	isFrequent: func(e evidence) bool { return e.cases >= minSplitChats && 4*e.cases > e.requests },
-	effect:     "the human agent's events are dated long before the request, so the waits are wrong",
-	remedy:     correctTimes,
-}
-
-func isZoneOffset(early int64) bool { return early >= longPause && early <= maxZoneOffset }
 
 // On a messenger, the chat outlasts the agent's shift. Some mappings also repeat the request before each of the agent's messages.
 var agentHasLeft = cause{
 	kinds:      1 << event.HandoverRequested,
 	occurs:     func(s *step) bool { return s.HasOperator && s.agentSeen != 0 && s.Clock-s.agentSeen >= longPause },
 	isRefuted:  func(s *step) bool { return byAgent.has(s.Kind) && s.Clock-s.foundAt <= sameTurn },
-	isFrequent: inSomeHandovers,
+	isFrequent: func(e evidence) bool { return e.inHandovers(2) },
 	effect:     "the user asked again while a silent human agent still counted as present, so nobody counts as waiting or as missed",
-	remedy:     "send chat.ended when the agent leaves, or send the bot's notice as message.bot before handover.requested",
+	remedy:     "send chat.ended when the agent leaves, or send the bot's notice as a message.bot without proactive, before handover.requested",
 }
 
 // An AI agent closes the chat with a tool, and tools run before the reply.
 var replyFollowsEnd = cause{
 	kinds:      1 << event.MessageBot,
-	occurs:     func(s *step) bool { return s.isCut && s.isReply() && s.At >= s.endedAt && s.At-s.userAt <= minute },
+	occurs:     func(s *step) bool { return s.isCut && s.isReply() && s.At-s.userAt <= minute },
 	isFrequent: func(e evidence) bool { return e.cases >= minChats+e.chats/30 },
 	inAnyChat:  true,
-	effect:     "the bot replied just after chat.ended, so they count as abandoned",
-	remedy:     "unless those users had left, send chat.ended after the reply, or not at all",
+	effect:     "the bot's reply arrived just after chat.ended, so those chats count as abandoned",
+	unless:     "the users ended them",
+	remedy:     "send chat.ended after the reply, or not at all",
 }
 
 // Human agents write to customers first, on a channel that they share with the bot.
@@ -148,6 +189,6 @@ var agentBeginsChat = cause{
 	isRefuted:  func(s *step) bool { return s.Kind == event.MessageBot && s.Clock-s.foundAt < longPause },
 	isFrequent: func(e evidence) bool { return e.cases >= minChats+e.chats/50 },
 	inAnyChat:  true,
-	effect:     "a human agent began the conversation, so they count as failures of the bot",
-	remedy:     "leave out the conversations that never reach the bot",
+	effect:     "a human agent began the conversation, so those chats count against the bot",
+	remedy:     "leave out all events of such conversations, including the user's replies",
 }

@@ -64,6 +64,9 @@ func (s *Sample) Handovers(since int64) (list []Problem) {
 			if s.shrunk != 0 {
 				w.unit = "sampled " + w.unit
 			}
+			if w.unless != "" {
+				w.remedy = "unless " + w.unless + ", " + w.remedy
+			}
 			text := fmt.Sprintf("in %d of %d %s on %s, %s; %s", w.cases, w.total, w.unit, names.channel, w.effect, w.remedy)
 			list = append(list, Problem{Bot: names.bot, Channel: names.channel, Text: text})
 		}
@@ -133,13 +136,17 @@ func (t *deskTally) addRequest(h *handover, hasAgent bool) {
 
 // has reports whether an element of causes needs a warning.
 func (t *deskTally) has(i int) bool {
+	const wrongTimes = 0 // the index of timesDisagree, which also makes chats time out
+	if causes[i].remedy == raiseTimeout && t.has(wrongTimes) {
+		return false
+	}
 	return t.byCause[i] > 0 && causes[i].isFrequent(evidence{t.byCause[i], t.desk.byCause[i], t})
 }
 
 // warning holds the parts of a Problem's text.
 type warning struct {
-	cases, total         int
-	unit, effect, remedy string
+	cases, total                 int
+	unit, effect, unless, remedy string
 }
 
 func (t *deskTally) warnings() []warning {
@@ -148,7 +155,7 @@ func (t *deskTally) warnings() []warning {
 		if !t.has(i) {
 			continue
 		}
-		w := warning{t.byCause[i], t.requests, "handovers", c.effect, c.remedy}
+		w := warning{t.byCause[i], t.requests, "handovers", c.effect, c.unless, c.remedy}
 		if c.inAnyChat {
 			w.total = t.chats
 			w.unit = "chats"
@@ -160,8 +167,9 @@ func (t *deskTally) warnings() []warning {
 	}
 	if t.deskHasOtherIDs() {
 		list = append(list, warning{t.requests - t.answered, t.requests, "handovers",
-			"no human agent appears, while the agents' events match no chat, so the handovers count as missed",
-			"unless nobody serves this channel or the agents' chats are older, give their events the same chat ID as the user's messages"})
+			"no human agent appears, while the agents' events match no chat, so those handovers count as missed",
+			"nobody serves this channel, or the agents' chats began before the first message read",
+			"give the agents' events the same chat ID as the user's messages"})
 	}
 	return list
 }
@@ -196,6 +204,7 @@ func (t *deskTally) zoneWarnings() (list []warning) {
 		direction := "ahead of"
 		if offset < 0 {
 			direction = "behind"
+			w.unless = "the events really arrive that late"
 		}
 		w.effect = fmt.Sprintf("the times of %s are %gh %s the times at which NATS stored them, so waits and durations can be wrong",
 			kinds, time.Duration(offset).Abs().Hours(), direction)
