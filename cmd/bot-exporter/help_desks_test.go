@@ -58,7 +58,7 @@ var miscountedDesks = []deskSetUp{
 			}
 			c.end("solved")
 		}},
-		warning: `email, the user and a human agent went on after the chat had timed out.* at least 48h`,
+		warning: `email, the user and a human agent continued after the chat had timed out.* at least 48h`,
 	},
 	{
 		name: "a user confirms after the timeout",

@@ -98,7 +98,7 @@ var caseOutlastsChat = cause{
 	kinds:      1 << event.MessageOperator,
 	occurs:     func(s *step) bool { return s.followsTimeout() && s.UserMessages > 0 },
 	isFrequent: func(e evidence) bool { return e.inHandovers(2) },
-	effect:     "the user and a human agent went on after the chat had timed out, so those chats count more than once",
+	effect:     "the user and a human agent continued after the chat had timed out, so those chats count more than once",
 	remedy:     raiseTimeout,
 }
 
@@ -168,7 +168,7 @@ var agentHasLeft = cause{
 	isRefuted:  func(s *step) bool { return byAgent.has(s.Kind) && s.Clock-s.foundAt <= sameTurn },
 	isFrequent: func(e evidence) bool { return e.inHandovers(2) },
 	effect:     "the user asked again while a silent human agent still counted as present, so nobody counts as waiting or as missed",
-	remedy:     "send chat.ended when the agent leaves, or send the bot's notice as a message.bot without proactive, before handover.requested",
+	remedy:     "send chat.ended when the agent leaves, or send the bot's notice (not proactive) before handover.requested",
 }
 
 // An AI agent closes the chat with a tool, and tools run before the reply.
