@@ -214,6 +214,10 @@ var kpiRules = map[string]func(*referencePeriod) float64{
 		return c.increase("bot_handover_requests_total", `cause="operator_button"`)
 	},
 	"Average wait for an operator": func(c *referencePeriod) float64 { return c.mean("bot_handover_wait_seconds") },
+	"Service level": func(c *referencePeriod) float64 {
+		decided := c.increase("bot_handover_wait_seconds_count") + c.increase("bot_handover_unanswered_total")
+		return c.increase("bot_handover_wait_seconds_bucket", `le="300"`) / decided
+	},
 	"Unanswered": func(c *referencePeriod) float64 {
 		none := c.increase("bot_handover_unanswered_total")
 		return none / (none + c.increase("bot_handover_wait_seconds_count"))
