@@ -29,12 +29,9 @@ func (a *agentEvents) of(id uint64) agentEvent {
 
 // ObserveStray records a mapped event that found no chat to inherit from. It does not retain its argument.
 func (s *Sample) ObserveStray(e *event.Event, stored int64) {
-	if !byAgent.has(e.Kind) {
-		return
-	}
-	s.deskHasOwnChats = true
+	s.own.addStray(e.Kind)
 	id := xxhash.Sum64String(e.Chat)
-	if id&s.mask != 0 {
+	if !byAgent.has(e.Kind) || id&s.mask != 0 {
 		return
 	}
 	at := stored
@@ -70,14 +67,4 @@ func (s *Sample) countUnmatched(since int64) (n int, last int64) {
 		}
 	}
 	return n, last
-}
-
-// maxUnaccepted is how many requests in a row a help desk may leave waiting before its IDs are in doubt again.
-const maxUnaccepted = 20
-
-// ExplainsStrays reports whether the events of a kind that find no chat are about a help desk's own chats. That is so if the same help
-// desk also serves the bot's chats.
-func (s *Sample) ExplainsStrays(k event.Kind) bool {
-	accepts := s.hasAccepted && s.unaccepted < maxUnaccepted
-	return s.deskHasOwnChats && accepts && s.counted.has(k)
 }
