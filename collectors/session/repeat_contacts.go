@@ -60,16 +60,29 @@ func (t *State) keepPerson(i uint32, first table.Key) {
 	}
 }
 
-// assignPerson makes chat i the latest chat of its user. If the user's previous chat is closed and
+// isReturningVisitor reports whether a user who has only opened a chat has closed another chat recently. A login must not
+// hide that repeat contact.
+func (t *State) isReturningVisitor(c *chat, user table.Key) bool {
+	if !c.has(flagSilent) || isAnonymous(user) {
+		return false
+	}
+	p, ok := t.users.persons.Get(user)
+	if !ok || t.users.personExpired(&p) || p.lastChat.outcome() == 0 {
+		return false
+	}
+	return t.users.isRepeatContact(p.lastChat.minute(), minuteOf(c.start))
+}
+
+// assignPerson makes chat i the latest chat of a user. If the user's previous chat is closed and
 // chat i is a repeat contact, assignPerson returns the outcome of the previous chat. Otherwise it
 // returns 0. If the user has no record yet, the retention period starts at the given event time.
-func (t *State) assignPerson(i uint32, c *chat, at int64) Outcome {
-	p, fresh := t.users.persons.Put(c.user)
+func (t *State) assignPerson(i uint32, user table.Key, at int64) Outcome {
+	p, fresh := t.users.persons.Put(user)
 	if fresh || t.users.personExpired(p) {
 		*p = person{hour: hourOf(min(at, t.clock))}
 	}
 	previous := p.lastChat
-	start := minuteOf(c.start)
+	start := minuteOf(t.chats.At(i).start)
 	p.lastChat = lastChatOpen(i)
 	if previous.outcome() != 0 {
 		if t.users.isRepeatContact(previous.minute(), start) {
@@ -78,7 +91,7 @@ func (t *State) assignPerson(i uint32, c *chat, at int64) Outcome {
 		return 0
 	}
 	// The index can be stale if an older release, which does not maintain it, ran in the meantime.
-	if j := previous.index(); j != i && t.chats.Allocated(j) && t.contactOf(j).person == c.user {
+	if j := previous.index(); j != i && t.chats.Allocated(j) && t.contactOf(j).person == user {
 		stored, _ := t.contacts.Put(t.contactKey(j))
 		*stored = contact{nextStart: start}
 	}
@@ -123,7 +136,7 @@ func (t *State) assignOpenChats() {
 		}
 	}
 	for _, i := range open {
-		t.assignPerson(i, t.chats.At(i), t.chats.At(i).last)
+		t.assignPerson(i, t.chats.At(i).user, t.chats.At(i).last)
 	}
 }
 

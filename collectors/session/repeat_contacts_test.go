@@ -115,6 +115,9 @@ func TestEachChatIsJudgedOnceAgainstTheNextChat(t *testing.T) {
 			[][]step{exchange(0, "A"), question(1, "A", "bob"), exchange(day, "B"), question(day, "C", "bob")},
 			[]string{"A"}, []Outcome{Abandoned},
 		},
+		"a visitor comes back, and logs in before writing": {
+			[][]step{exchange(0, "A"), opening(60, "B"), question(61, "B", "bob")}, []string{"A"}, []Outcome{Contained},
+		},
 		"opening the widget is no next chat": {
 			[][]step{exchange(0, "A"), opening(60, "B"), exchange(day, "C")}, []string{"A"}, []Outcome{Contained},
 		},

@@ -34,6 +34,9 @@ func (f *model) apply(ev timedEvent) {
 
 	key := ChatKey{ev.Bot, ev.Channel, ev.Chat}
 	c := f.chatOf(ev, key, p) // nil if the chat is not open
+	if c != nil && c.started && c.contact == nil {
+		f.keepVisitor(c, ev)
+	}
 	if c != nil && !c.started {
 		f.startIfDue(c, ev)
 	}

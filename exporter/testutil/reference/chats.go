@@ -25,6 +25,7 @@ type chat struct {
 	first, last time.Time // start and latest activity
 	lastClock   time.Time // stream time when the last activity was applied
 	known       identity  // values reported by the chat's events so far
+	visitor     string    // see keepVisitor
 	contact     *contact  // nil until the chat belongs to a person
 
 	started       bool // a user action, or a reaction to a postscript, has started the chat

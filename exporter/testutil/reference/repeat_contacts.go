@@ -20,6 +20,19 @@ func (c *chat) isEngagedAfter(ev timedEvent) bool {
 	return c.userMessages > 0 || c.isEscalated() || ev.is("handover.requested", "handover.accepted")
 }
 
+// keepVisitor is called for a started chat that belongs to no person yet.
+//
+// Decision: If the event names another user, but the chat would be a repeat contact of its user so far, it will belong to that user.
+func (f *model) keepVisitor(c *chat, ev timedEvent) {
+	if ev.User == "" || ev.User == c.known.user {
+		return
+	}
+	p := f.known(personKey{c.key.Bot, c.key.Channel, c.known.user})
+	if p != nil && p.lastChat != nil && p.lastChat.outcome != "" && f.isSoonAfter(p.lastChat.last, c.first) {
+		c.visitor = firstOf(c.visitor, c.known.user)
+	}
+}
+
 // assignToPerson makes c the next chat of its user's previous chat. It is called once, as soon as c
 // has started, its user is known, and it has a user message or is escalated.
 //
@@ -27,7 +40,7 @@ func (c *chat) isEngagedAfter(ev timedEvent) bool {
 //
 // Decision: A person who is forgotten has no previous chat, even if that chat is still open.
 func (f *model) assignToPerson(c *chat, ev timedEvent) {
-	p := f.personOf(personKey{c.key.Bot, c.key.Channel, c.known.user}, f.seenAt(ev))
+	p := f.personOf(personKey{c.key.Bot, c.key.Channel, firstOf(c.visitor, c.known.user)}, f.seenAt(ev))
 	if previous := p.lastChat; previous != nil {
 		previous.hasNext = true
 		previous.nextStart = c.first
