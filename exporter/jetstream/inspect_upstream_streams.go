@@ -25,12 +25,12 @@ const (
 //
 // The main risk is that the upstream stream is recreated, because its sequence numbers then start
 // over. A mirror keeps waiting for the next sequence number of the old stream, and misses all new
-// messages below that number. A stream with sources is not affected, because it starts over too (as
-// of NATS 2.15).
+// messages below that number. A stream with sources can do the same. NATS 2.15 restarts the source,
+// but with opt_start_time, it skips the messages that are older than the newest copy from any source.
 type origin struct {
 	config       *jetstream.StreamConfig // nil until a query succeeds
 	created      time.Time
-	recreated    bool   // whether the upstream stream was recreated while this process was running
+	recreated    bool   // whether the upstream stream is known to have been recreated
 	problem      string // finding of the last query that was answered; empty if there is none
 	silentChecks int    // consecutive inspections without a recent heartbeat
 	denied       bool   // whether the server reported that the query is not permitted
@@ -117,6 +117,11 @@ func (s *Source) inspectOrigin(ctx context.Context, current *leaderInfo, info *j
 		known.silentChecks = 0
 	}
 	upstream, err := s.queryOrigin(ctx, known, info)
+	firstAnswer := upstream != nil && known.created.IsZero()
+	if firstAnswer && current.Mirror == nil && current.Created.Before(upstream.Created) {
+		// The upstream stream may have been recreated before this process started.
+		known.recreated, err = s.hasCopyOlderThan(ctx, upstream)
+	}
 	if err == nil {
 		known.update(current, upstream, at)
 	}
@@ -160,6 +165,32 @@ func (s *Source) queryOrigin(ctx context.Context, known *origin, info *jetstream
 	return nil, errOriginNoAnswer
 }
 
+// hasCopyOlderThan reports whether the stream's sources copied a message from an earlier stream with
+// the same name as upstream. Creation times alone cannot tell, because a new stream may have been
+// added to the sources later. The function checks the first message on each of upstream's subjects.
+func (s *Source) hasCopyOlderThan(ctx context.Context, upstream *jetstream.StreamInfo) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, s.timing.origin)
+	defer cancel()
+	handle, err := s.js.Stream(ctx, s.opts.Stream)
+	if err != nil {
+		return false, errOriginNoAnswer
+	}
+	for _, subject := range upstream.Config.Subjects {
+		first, err := handle.GetMsg(ctx, 1, jetstream.WithGetMsgSubject(subject))
+		if errors.Is(err, jetstream.ErrMsgNotFound) {
+			continue
+		}
+		if err != nil {
+			return false, errOriginNoAnswer
+		}
+		copiedFrom, _, _ := strings.Cut(first.Header.Get("Nats-Stream-Source"), " ")
+		if copiedFrom == upstream.Config.Name && first.Time.Before(upstream.Created) {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
 // update records the answer to a query, which is nil if the upstream stream does not exist.
 func (o *origin) update(current *leaderInfo, upstream *jetstream.StreamInfo, at stream.Position) {
 	if upstream == nil {
@@ -172,12 +203,16 @@ func (o *origin) update(current *leaderInfo, upstream *jetstream.StreamInfo, at 
 	o.created = upstream.Created
 	o.config = &upstream.Config
 	o.problem = ""
+	recreatedAfterCopy := o.recreated && current.Created.Before(upstream.Created)
 	if current.Mirror == nil {
+		if recreatedAfterCopy {
+			o.problem = "it was recreated, so NATS may skip its messages; recreate the stream that copies it, " +
+				"with the current time as every source's opt_start_time, and restart the exporter once with --on-stream-mismatch=rebase"
+		}
 		return
 	}
-	newerThanMirror := o.recreated && current.Created.Before(upstream.Created)
 	switch {
-	case newerThanMirror || predatesOrigin(current, upstream, at):
+	case recreatedAfterCopy || predatesOrigin(current, upstream, at):
 		o.problem = "it was recreated, so the mirror skips its messages up to the last sequence number copied from the old stream; " +
 			"recreate the mirror too"
 	case upstream.State.LastSeq < current.State.LastSeq:

@@ -106,7 +106,9 @@ func TestOriginProblemFollowsFromTimesAndSequences(t *testing.T) {
 		"creation time changed":                      {seenCreated: 10, mirrorCreated: 49, want: recreated},
 		"mirror was recreated too":                   {seenCreated: 10, mirrorCreated: 51, want: none},
 		"mirror is ahead":                            {first: 60, last: 10, want: lost},
-		"sources start over":                         {seenCreated: 10, first: 49, last: 10, sources: true, want: none},
+		"creation time of a source changed":          {seenCreated: 10, mirrorCreated: 49, sources: true, want: recreated},
+		"stream with sources was recreated too":      {seenCreated: 10, mirrorCreated: 51, sources: true, want: none},
+		"other sources have more and older messages": {first: 49, counted: 49, last: 10, sources: true, want: none},
 	} {
 		o := origin{problem: "outdated"}
 		if c.seenCreated > 0 {
@@ -127,6 +129,112 @@ func TestOriginProblemFollowsFromTimesAndSequences(t *testing.T) {
 		require.Regexp(t, c.want, o.problem, name)
 		require.Equal(t, upstream.Created, o.created, name)
 	}
+}
+
+// createOrigin creates a stream with the subjects.
+func createOrigin(t *testing.T, nc *nats.Conn, name string, subjects ...string) {
+	t.Helper()
+	create(t, nc, func(c *jetstream.StreamConfig) {
+		c.Name = name
+		c.Subjects = subjects
+	})
+}
+
+// createCombined creates the test stream with the origins as its sources, which start at the current time.
+func createCombined(t *testing.T, nc *nats.Conn, origins ...string) jetstream.Stream {
+	t.Helper()
+	now := time.Now()
+	return create(t, nc, func(c *jetstream.StreamConfig) {
+		c.Subjects = nil
+		for _, name := range origins {
+			c.Sources = append(c.Sources, &jetstream.StreamSource{Name: name, OptStartTime: &now})
+		}
+	})
+}
+
+// recreateSource creates the test stream with the source DESK, copies a message, and recreates DESK.
+// It returns the check function of a Source that has inspected the old DESK.
+func recreateSource(t *testing.T, nc *nats.Conn) (check func() Report) {
+	t.Helper()
+	createOrigin(t, nc, "DESK", "desk.unused", "desk.tickets.>")
+	combined := createCombined(t, nc, "DESK")
+	store(t, nc, "desk.tickets.1", "old")
+	waitLastSeq(t, combined, 1)
+	check, _ = openWithReports(t, newSource(t, nc), stream.Position{})
+	require.Empty(t, reasons(check(), "origin"))
+	require.NoError(t, api(t, nc).DeleteStream(t.Context(), "DESK"))
+	createOrigin(t, nc, "DESK", "desk.unused", "desk.tickets.>")
+	return check
+}
+
+func TestRecreatedSourceIsReportedUntilTheCopyIsRecreated(t *testing.T) {
+	t.Parallel()
+	const want = "upstream stream DESK: it was recreated, so NATS may skip its messages; recreate the stream that copies it, " +
+		"with the current time as every source's opt_start_time, and restart the exporter once with --on-stream-mismatch=rebase"
+	nc := client(t, natstest.Start(t))
+	running := recreateSource(t, nc)
+	require.Equal(t, want, reasons(running(), "origin"))
+
+	restarted, _ := openWithReports(t, newSource(t, nc), stream.Position{})
+	require.Equal(t, want, reasons(restarted(), "origin"), "after a restart of the exporter")
+	require.Equal(t, want, reasons(restarted(), "origin"), "at the next inspection")
+
+	require.NoError(t, api(t, nc).DeleteStream(t.Context(), streamName))
+	combined := createCombined(t, nc, "DESK")
+	store(t, nc, "desk.tickets.1", "new")
+	waitLastSeq(t, combined, 1)
+	repaired, _ := openWithReports(t, newSource(t, nc), stream.Position{})
+	require.Empty(t, reasons(repaired(), "origin"))
+}
+
+func TestSearchForOlderCopiesIsRepeatedAfterAFailure(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t))
+	recreateSource(t, nc)
+	combined, err := api(t, nc).Stream(t.Context(), streamName)
+	require.NoError(t, err)
+	current := &leaderInfo{StreamInfo: combined.CachedInfo()}
+	source := newSource(t, nc)
+
+	source.opts.Stream = "MISSING"
+	_, err = source.inspectOrigin(t.Context(), current, current.Sources[0], stream.Position{})
+	require.ErrorIs(t, err, errOriginNoAnswer)
+
+	source.opts.Stream = streamName
+	problem, err := source.inspectOrigin(t.Context(), current, current.Sources[0], stream.Position{})
+	require.NoError(t, err)
+	require.Contains(t, problem, "it was recreated")
+}
+
+// The new source has the same opt_start_time as the first source, and takes over one of its subjects.
+// So the copy has messages on that subject that are older than the new origin.
+func TestSourceThatWasAddedLaterIsNotReported(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t))
+	js := api(t, nc)
+	createOrigin(t, nc, "ASSISTANT", "moved")
+	combined := createCombined(t, nc, "ASSISTANT")
+	store(t, nc, "moved", "old")
+	waitLastSeq(t, combined, 1)
+
+	assistant, err := js.Stream(t.Context(), "ASSISTANT")
+	require.NoError(t, err)
+	config := assistant.CachedInfo().Config
+	config.Subjects = []string{"assistant"}
+	_, err = js.UpdateStream(t.Context(), config)
+	require.NoError(t, err)
+	createOrigin(t, nc, "DESK", "moved", "desk")
+	config = combined.CachedInfo().Config
+	config.Sources = append(config.Sources, &jetstream.StreamSource{Name: "DESK", OptStartTime: config.Sources[0].OptStartTime})
+	_, err = js.UpdateStream(t.Context(), config)
+	require.NoError(t, err)
+	store(t, nc, "desk", "new")
+	waitLastSeq(t, combined, 2)
+
+	check, _ := openWithReports(t, newSource(t, nc), stream.Position{})
+	report := check()
+	require.Empty(t, reasons(report, "origin"))
+	require.NotContains(t, reasons(report, "sources"), "not checked")
 }
 
 func TestUncheckedOriginsAreCountedWithEachCauseOnce(t *testing.T) {
