@@ -7,6 +7,7 @@ import (
 	"hash"
 	"hash/crc32"
 	"io"
+	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
@@ -86,9 +87,13 @@ func encode(w io.Writer, c *engine.Checkpoint) error {
 		return err
 	}
 	table := codec.NewWriter(nil)
-	table.Uint(uint64(len(c.Sections)))
+	sections := c.Sections
+	if c.Cursor != nil {
+		sections = append(slices.Clip(sections), encodeCursor(c.Cursor))
+	}
+	table.Uint(uint64(len(sections)))
 	names := map[string]bool{}
-	for _, s := range c.Sections {
+	for _, s := range sections {
 		if names[s.Name] {
 			panic("BUG: two sections are named " + s.Name)
 		}

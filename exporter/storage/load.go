@@ -130,7 +130,7 @@ func readSections(path string, wanted func(name string) bool) (*engine.Checkpoin
 	}
 	var sections []collectors.RawSection
 	for _, s := range l.sections {
-		if !wanted(s.name) {
+		if !wanted(s.name) && s.name != cursorSection {
 			continue
 		}
 		data, err := readAt(f, s.off, int(s.size))
@@ -139,7 +139,7 @@ func readSections(path string, wanted func(name string) bool) (*engine.Checkpoin
 		}
 		sections = append(sections, collectors.RawSection{Name: s.name, Version: s.version, Data: data})
 	}
-	return l.header, sections, nil
+	return l.header, sections, withPath(path, decodeCursor(l.header, sections))
 }
 
 func open(fsys FS, path string) (File, int64, error) {
@@ -170,6 +170,9 @@ func decode(b []byte) (*engine.Checkpoint, error) {
 	for _, p := range l.sections {
 		end := p.off + p.size
 		c.Raw = append(c.Raw, collectors.RawSection{Name: p.name, Version: p.version, Data: b[p.off:end:end]})
+	}
+	if err := decodeCursor(c, c.Raw); err != nil {
+		return nil, err
 	}
 	return c, nil
 }

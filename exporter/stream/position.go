@@ -33,13 +33,15 @@ type Applied struct {
 	Count uint64 // messages applied up to and including this message; strictly increasing, but may skip values
 	Time  int64  // when the broker stored the message, in Unix nanoseconds
 	Hash  uint64 // xxHash of the payload; 0 if loaded from checkpoint format 1, which has no comparable hash
+	// Cursor is set if several streams are merged. It also outlasts a change to one of these streams, until the next message.
+	Cursor *Cursor
 }
 
 // NewApplied returns the identity of a message. It is called for every message, so it uses a fast
 // hash that adds no measurable processing time. That is sufficient because the hash is not a
 // security measure, and the stored time alone identifies nearly all messages.
 func NewApplied(m *Message, count uint64) Applied {
-	return Applied{m.Seq, count, m.Time, xxhash.Sum64(m.Data)}
+	return Applied{m.Seq, count, m.Time, xxhash.Sum64(m.Data), m.Cursor}
 }
 
 // Is reports whether m is the applied message. It compares only the stored time and the payload

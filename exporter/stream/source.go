@@ -18,7 +18,8 @@ type Message struct {
 	Time    int64 // when the server stored the message, in Unix nanoseconds
 	Header  map[string][]string
 	Data    []byte
-	Skip    bool // the message only advances the position, for example because it is a delete marker or outside the filter
+	Skip    bool    // the message only advances the position, for example because it is a delete marker or outside the filter
+	Cursor  *Cursor // the position after this message; nil unless several streams are merged
 }
 
 // Info describes the stream when the source was opened or checked.
@@ -39,6 +40,8 @@ type Info struct {
 	// Deleted is the number of messages between First and Last that the stream's owner has deleted. It is set only if the whole
 	// stream is read with a mapping, because other streams hold nothing but events.
 	Deleted uint64
+	// Cursor is set only if several streams are merged. It replaces the position's Cursor.
+	Cursor *Cursor
 
 	// LastAppliedMissing is true if the last applied message could not be compared with the stream,
 	// because it was deleted or dropped by the stream's limits.
@@ -80,6 +83,7 @@ type Source interface {
 // Advice describes a stream or broker setting that puts messages at risk or prevents them from
 // being counted.
 type Advice struct {
+	Stream  string // the affected stream of a list; otherwise empty
 	Setting string // the server's name for the setting, from a small fixed set
 	Reason  string // human-readable explanation
 }
@@ -87,6 +91,13 @@ type Advice struct {
 // AdviceSubjects is the value of Advice.Setting if the exporter is configured to read a subject
 // that the stream does not store.
 const AdviceSubjects = "subjects"
+
+// PossibleLoss is the Advice.Reason after a filtered stream has deleted unread messages. The advice lasts for PossibleLossShownFor.
+const (
+	PossibleLoss = "the stream deleted messages before the exporter reached them, and it is unknown how many of them matched " +
+		"--nats.subjects; see deploy/runbooks/BotEventsLost.md"
+	PossibleLossShownFor = time.Hour
+)
 
 // The pages of the manual about counting the messages that bots already publish.
 const (
@@ -113,9 +124,21 @@ type Mismatch struct {
 	Have  string // the value in the stream
 	// MatchesNothing is true if the stream stores none of the subjects of a changed filter.
 	MatchesNothing bool
+
+	// The remaining fields are set only for a list of streams.
+	Stream      string    // the stream that differs; may be empty
+	Details     string    // the difference and its remedy
+	Resume      *Position // where to continue without counting a message twice; may be nil
+	IsUnrelated bool      // whether a stream is probably not the successor of the counted stream
 }
 
+// FieldStreams is the value of Mismatch.Field after the user has changed a list of streams. The engine always resumes then.
+const FieldStreams = "streams"
+
 func (m *Mismatch) Error() string {
+	if m.Details != "" {
+		return fmt.Sprintf("stream does not match the checkpoint (%s): %s; see deploy/docs/how-to/recovery.md", m.Field, m.Details)
+	}
 	subject := m.Field
 	remedy := "restore the original stream, or restart with --on-stream-mismatch=rebase (keep the totals) or reset (discard them); " +
 		"to count another stream separately, such as after a trial, use an empty --storage.path"
