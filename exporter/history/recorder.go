@@ -26,6 +26,8 @@ type Recorder struct {
 
 	finished    []File // the days that are not on disk yet, oldest first
 	interrupted bool   // messages were lost after the last applied message
+	skipUntil   int64  // see SkipUntil
+	usersSince  int64  // Day.UsersSince of the day before the skipped time
 	missedUntil int64  // see MissedUntil
 	lateStart   lateStart
 }
@@ -85,6 +87,15 @@ func (r *Recorder) Restart(cfg collectors.Config) *collectors.Set {
 // one step leaves no gap, because a single deleted message must not make a period incomplete.
 func (r *Recorder) Interrupt() { r.interrupted = true }
 
+// SkipUntil extends the gap that Interrupt leaves up to a time before which only some of the messages are left. It must be called again
+// after Restore.
+func (r *Recorder) SkipUntil(t int64) {
+	isSkipping := r.day == nil
+	if isSkipping || t-r.set.Clock() > int64(Resolution) {
+		r.skipUntil = t
+	}
+}
+
 // UsersForgotten notes that the Set no longer recognizes the users that it has seen.
 func (r *Recorder) UsersForgotten() {
 	if r.day != nil {
@@ -110,6 +121,10 @@ func (r *Recorder) Advance(next int64) {
 		return
 	}
 	clock := r.set.Clock()
+	if r.interrupted && next < r.skipUntil {
+		r.suspend(clock)
+		return
+	}
 	lostAStep := r.interrupted && next-clock > int64(Resolution)
 	hasGap := clock == 0 || lostAStep
 	r.interrupted = false
@@ -134,6 +149,18 @@ func (r *Recorder) Advance(next int64) {
 	}
 }
 
+// suspend finishes the open day, if any, so that the changes until the next day starts are not recorded.
+func (r *Recorder) suspend(clock int64) {
+	if r.day == nil {
+		return
+	}
+	r.metrics.read(r.day, r.step, clock)
+	r.finishDay(clock)
+	r.usersSince = r.day.UsersSince
+	r.day = nil
+	r.metrics = nil
+}
+
 // endStep ends the open step, whose changes must have been read. Nothing happens from then until next.
 func (r *Recorder) endStep(next int64) {
 	end := r.stepEnd
@@ -152,7 +179,7 @@ func (r *Recorder) endStep(next int64) {
 // startDay opens a day whose range starts at from, and whose first step includes the time first.
 func (r *Recorder) startDay(from, first int64) {
 	before := r.day
-	r.day = &Day{}
+	r.day = &Day{UsersSince: r.usersSince}
 	if before != nil {
 		r.day.UsersSince = before.UsersSince
 		// Days are similar, and growing these lists would take a third of the time.
