@@ -84,8 +84,8 @@ var (
 	SeriesLimit = gauge("bot_exporter_series_limit",
 		"Configured limit on the total number of series in all KPI metrics (limits.series).")
 	Advice = gauge("bot_exporter_stream_advice",
-		"1 for each stream or NATS server setting that risks losing messages.",
-		metric.Label{Name: "setting"})
+		"1 for each stream or NATS server setting that risks losing messages. The label stream is set only for a list of streams.",
+		metric.Label{Name: "setting"}, metric.Label{Name: "stream"})
 	Digest = gauge("bot_exporter_state_digest",
 		"Hash of the exporter's state, used to compare replicas. A hash is calculated every 65,536 messages and stored in one "+
 			"of 16 rotating slots. Replicas with the same basis label (same stream, settings and pseudonymization key) should have "+
@@ -136,5 +136,9 @@ func histogram(name, help string, buckets ...float64) *metric.Def {
 	return &metric.Def{Name: name, Help: help, Type: metric.TypeHistogram, Buckets: buckets}
 }
 
-// AdviceSubjectFilter is the value of the label setting of Advice after a possible loss behind a subject filter.
-const AdviceSubjectFilter = "subject_filter"
+// These values of the label setting of Advice raise alerts.
+const (
+	AdviceSubjectFilter = "subject_filter" // messages may have been lost behind a subject filter
+	AdviceWaiting       = "waiting"        // all counting waits for one stream of a list
+	AdviceClock         = "clock"          // the clock of one stream of a list differs from the others
+)

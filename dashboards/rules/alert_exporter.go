@@ -253,19 +253,19 @@ func exporterAlerts() []alertSpec {
 		}),
 		singleRule("BotStreamUnread", Common{Severity: critical, For: 5 * minute}, func(sel selection, s Common) promql.Expr {
 			setting := self.Advice.Label("setting")
-			return sel.scope.Of(self.Advice).Is(setting, "subjects", "origin").
-				EachOver("last_over_time", scrapeGapTolerance.window()).Max(sel.perInstallation(setting)...).
+			return sel.scope.Of(self.Advice).Is(setting, "subjects", "origin", self.AdviceWaiting, self.AdviceClock).
+				EachOver("last_over_time", scrapeGapTolerance.window()).Max(sel.perInstallation(setting, self.Advice.Label("stream"))...).
 				Where(">", 0)
 		}, Alert{
 			Summary: "Job {{ $labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low " +
-				"or not updating.",
-			Description: "The exporter looks healthy, but there is a problem with the \"{{ $labels.setting }}\" setting of its " +
-				"NATS stream. The runbook explains how to check this setting.",
+				`or not updating.{{ with index $labels "stream" }} Check the stream {{ . }}.{{ end }}`,
+			Description: "The exporter reports the problem \"{{ $labels.setting }}\" for a NATS stream. Its status page has the details, " +
+				"and the runbook has the remedy.",
 			Meaning: "Published events do not reach the exporter. The stream may not be configured to store the NATS " +
 				"subjects that the exporter reads. If the stream copies its messages from another stream, the copying " +
-				"may have stopped or be skipping messages.",
-			Threshold: "an exporter reports that the stream does not store the expected subjects, or fails to copy messages " +
-				"from another stream",
+				"may have stopped or be skipping messages. One stream of a list may be unreachable, or have a wrong clock.",
+			Threshold: "an exporter reports that a stream does not store the expected subjects, fails to copy messages " +
+				"from another stream, holds up the other streams of a list, or differs from their clocks by more than 2 seconds",
 		}),
 		alert("BotSeriesNearLimit", Usage{Common: Common{Severity: warning, For: 15 * minute}, Above: 0.9}, seriesMissing),
 	}

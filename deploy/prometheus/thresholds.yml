@@ -357,7 +357,7 @@ rules:
       severity: warning # One of critical, warning or info.
       for: 10m # How long the condition must be true before the alert fires.
       above: 1m # Threshold, as a duration.
-    # Published events do not reach the exporter. The stream may not be configured to store the NATS subjects that the exporter reads. If the stream copies its messages from another stream, the copying may have stopped or be skipping messages.
+    # Published events do not reach the exporter. The stream may not be configured to store the NATS subjects that the exporter reads. If the stream copies its messages from another stream, the copying may have stopped or be skipping messages. One stream of a list may be unreachable, or have a wrong clock.
     BotStreamUnread:
       disabled: false # Set to true to turn the alert off.
       severity: critical # One of critical, warning or info.

@@ -26,7 +26,7 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 		if e.reopening { // The new settings read other messages, so the rest of the batch is fetched again.
 			return
 		}
-		e.noteGapBefore(m.Seq)
+		e.noteGapBefore(m)
 		e.applyMessage(m, e.decodeNext(b, i))
 	}
 	e.recordProgress(b.Batch)
@@ -53,12 +53,13 @@ func (e *Engine) switchSettingsBefore(m *stream.Message) {
 	}
 }
 
-// noteGapBefore accounts for any messages that are missing between the position and the given sequence number.
-func (e *Engine) noteGapBefore(seq uint64) {
+// noteGapBefore accounts for any messages that are missing between the position and the given message.
+func (e *Engine) noteGapBefore(m *stream.Message) {
+	seq := m.Seq
 	if seq > e.digests.next { // the next state digest was due in the gap
 		e.digests.compute(seq-1, e.set, e.status.CaughtUp)
 	}
-	e.countLost(seq - e.position.Seq - 1)
+	e.countLost(m.MissingAfter(e.position.Seq))
 	e.noteDropped(min(seq, e.status.firstSeq))
 }
 

@@ -155,7 +155,7 @@ func (e *Engine) statusLocked() Status {
 	if e.active.Mapping != nil {
 		s.Position.Events = e.total(collectors.Events)
 	}
-	if time.Since(e.possibleLossAt) < possibleLossShownFor {
+	if time.Since(e.possibleLossAt) < stream.PossibleLossShownFor {
 		s.Advice = append(slices.Clip(s.Advice), possibleLoss)
 	}
 	return s
@@ -183,6 +183,7 @@ func (e *Engine) streamOpened(info stream.Info, stop context.CancelCauseFunc) {
 	}
 	e.position.Stream = info.Name
 	e.position.Created = info.Created
+	e.listOpened(info.Cursor)
 	if info.FilterChange == nil {
 		e.position.Subjects = info.Filter
 	}

@@ -9,23 +9,18 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// possibleLossShownFor is how long the status includes possibleLoss.
-const possibleLossShownFor = time.Hour
-
 // drainedSection is an optional checkpoint section that says up to where a filtered stream had no unread message. Without it, a restart
 // would report a possible loss whenever the bots have been quiet for longer than the stream's retention.
 const drainedSection = "drained_to"
 
-var possibleLoss = stream.Advice{Setting: self.AdviceSubjectFilter,
-	Reason: "the stream deleted messages before the exporter reached them, and it is unknown how many of them matched --nats.subjects; " +
-		"see deploy/runbooks/BotEventsLost.md"}
+var possibleLoss = stream.Advice{Setting: self.AdviceSubjectFilter, Reason: stream.PossibleLoss}
 
 // warnIfOvertaken reports a possible loss if the start of a filtered stream has moved past unread messages.
 func (e *Engine) warnIfOvertaken(first uint64) {
 	if len(e.status.stream.Subjects) == 0 || first <= max(e.readToSeq(), e.drainedAtStart)+1 {
 		return
 	}
-	if time.Since(e.possibleLossAt) >= possibleLossShownFor {
+	if time.Since(e.possibleLossAt) >= stream.PossibleLossShownFor {
 		e.log.Warn("events may have been lost", "reason", possibleLoss.Reason, "after_sequence", e.readToSeq(), "first_sequence", first)
 	}
 	e.possibleLossAt = time.Now()

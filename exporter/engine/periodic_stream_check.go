@@ -164,6 +164,9 @@ func (e *Engine) isBehind(at stream.Position, info stream.Info) bool {
 	s := &e.status
 	s.Last = max(s.Last, info.Last)
 	e.warnIfOvertaken(info.First)
+	if e.position.Seq == at.Seq {
+		e.adoptCursor(info.Cursor)
+	}
 	known := e.position.Seq
 	if len(s.stream.Subjects) > 0 {
 		known = max(known, s.drainedToSeq)

@@ -14,6 +14,7 @@ import (
 type Rejected struct {
 	Time     time.Time `json:"time"` // when the broker stored the message
 	Subject  string    `json:"subject"`
+	Stream   string    `json:"stream,omitempty"` // set only for a list of streams
 	Sequence uint64    `json:"sequence"`
 	Reason   string    `json:"reason"`
 	Field    string    `json:"field,omitempty"`
@@ -42,8 +43,9 @@ type rejectLog struct {
 }
 
 func (r *rejectHistory) add(m *stream.Message, reject event.Reject, log *slog.Logger) {
+	name, seq := m.Origin()
 	entry := Rejected{
-		time.Unix(0, m.Time).UTC(), m.Subject, m.Seq, reject.Reason.String(), reject.Field, reject.Kind.String(), reject.ReceiverRejected,
+		time.Unix(0, m.Time).UTC(), m.Subject, name, seq, reject.Reason.String(), reject.Field, reject.Kind.String(), reject.ReceiverRejected,
 	}
 	// Clear the number of rejected events, because the struct is used as a map key below. Its other
 	// fields have few possible values, so the map stays small.
@@ -65,7 +67,7 @@ func (r *rejectHistory) add(m *stream.Message, reject event.Reject, log *slog.Lo
 		s.suppressed++
 		return
 	}
-	log.Info("rejected event", "reason", entry.Reason, "field", entry.Field, "sequence", entry.Sequence, "kind", entry.Kind,
+	withStream(log, name).Info("rejected event", "reason", entry.Reason, "field", entry.Field, "sequence", seq, "kind", entry.Kind,
 		"not_logged", s.suppressed)
 	s.at = now
 	s.suppressed = 0

@@ -128,7 +128,8 @@ func (c statusCollector) Collect(ch chan<- prometheus.Metric) {
 		if d.Type == metric.TypeCounter {
 			kind = prometheus.CounterValue
 		}
-		ch <- prometheus.MustNewConstMetric(prometheus.NewDesc(d.Name, d.Help, d.LabelNames(), nil), kind, value, labels...)
+		names := d.LabelNames()[:len(labels)] // the last labels can be omitted
+		ch <- prometheus.MustNewConstMetric(prometheus.NewDesc(d.Name, d.Help, names, nil), kind, value, labels...)
 	}
 	for _, m := range statusMetrics {
 		if m.def == self.FirstEvent && !s.ServesKPIs() {
@@ -139,12 +140,17 @@ func (c statusCollector) Collect(ch chan<- prometheus.Metric) {
 	for _, field := range self.Mismatch.Label("field").Values {
 		send(self.Mismatch, oneIf(s.Mismatch != nil && s.Mismatch.Field == field), field)
 	}
-	settings := map[string]bool{} // report each setting once, even if several advice entries name it
+	sent := map[stream.Advice]bool{} // report each setting once, even if several advice entries name it
 	for _, a := range s.Advice {
-		settings[a.Setting] = true
-	}
-	for setting := range settings {
-		send(self.Advice, 1, setting)
+		a.Reason = ""
+		switch {
+		case sent[a]:
+		case a.Stream == "":
+			send(self.Advice, 1, a.Setting)
+		default:
+			send(self.Advice, 1, a.Setting, a.Stream)
+		}
+		sent[a] = true
 	}
 }
 
@@ -199,7 +205,7 @@ func (e *Engine) SetAdvice(list []stream.Advice) {
 	defer e.mu.Unlock()
 	for _, a := range list {
 		if !slices.Contains(e.status.Advice, a) {
-			e.log.Warn("stream setting puts messages at risk", "setting", a.Setting, "reason", a.Reason)
+			withStream(e.log, a.Stream).Warn("stream setting puts messages at risk", "setting", a.Setting, "reason", a.Reason)
 		}
 	}
 	e.status.Advice = list

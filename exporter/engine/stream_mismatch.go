@@ -49,6 +49,8 @@ func (e *Engine) reconcile(ctx context.Context, m *stream.Mismatch) error {
 	case e.set.Clock() == 0:
 		e.startOver(m)
 		return nil
+	case m.Resume != nil || e.position.IsMerged():
+		return e.reconcileList(m)
 	case e.cfg.OnMismatch == config.Halt:
 		return m
 	case m.MatchesNothing && e.keepsMapping(): // a forgotten mapping has changed the default subjects

@@ -51,7 +51,7 @@ func (in *Events) WithoutLog() *Events {
 }
 
 // Connect returns the stream and a function that closes the connection to it.
-func (in *Events) Connect(ctx context.Context) (source *jetstream.Source, disconnect func(), err error) {
+func (in *Events) Connect(ctx context.Context) (source jetstream.Reader, disconnect func(), err error) {
 	options := in.Stream
 	options.Failed = &jetstream.LastError{}
 	options.Logger = in.Log
@@ -61,7 +61,7 @@ func (in *Events) Connect(ctx context.Context) (source *jetstream.Source, discon
 	if err != nil {
 		return nil, nil, err
 	}
-	source, err = jetstream.NewSource(nc, options)
+	source, err = jetstream.NewReader(ctx, nc, options)
 	if err != nil {
 		nc.Close()
 		return nil, nil, err
@@ -81,7 +81,7 @@ func (in *Events) Extent(ctx context.Context) (stream.Extent, error) {
 
 // OpenLargeStream returns the stream if it has more than the given number of messages. The source is nil for a smaller
 // stream and for a file. It is also nil if the stream is unavailable, which the read that follows will retry and report.
-func (in *Events) OpenLargeStream(ctx context.Context, messages uint64) (_ *jetstream.Source, _ stream.Extent, disconnect func()) {
+func (in *Events) OpenLargeStream(ctx context.Context, messages uint64) (_ jetstream.Reader, _ stream.Extent, disconnect func()) {
 	if in.File != nil {
 		return nil, stream.Extent{}, nil
 	}

@@ -17,7 +17,7 @@ func (in *Events) KnownSenders() collectors.Senders {
 		in.Log.Info("failed to read the exporter's counters", "err", err)
 		return nil
 	}
-	if cp.Stream != in.Stream.Stream {
+	if !cp.IsIn(in.Stream.Stream) {
 		return nil
 	}
 	return report.SendersIn(counters)

@@ -41,6 +41,14 @@ func (o *ReadOptions) end(read ReadResult) time.Time {
 	return cmp.Or(o.Extent.Now, read.Until)
 }
 
+// neededSince returns the start of the time that the caller analyzes, or the zero time if that is the whole stream.
+func (o *ReadOptions) neededSince() time.Time {
+	if len(o.Ranges) > 0 {
+		return o.Ranges[0].From
+	}
+	return o.Scope.From
+}
+
 // ReadResult describes the events of one read.
 type ReadResult struct {
 	// Stored is the time from the first to the last message of the whole input, even if only parts of it were read.
@@ -114,6 +122,10 @@ func (in *Events) readStream(ctx context.Context, set *collectors.Set, o ReadOpt
 	read := ReadResult{Until: counted.Opened, Expired: counted.Expired, StreamSize: max(all.Load(), o.Extent.Messages)}
 	read.Traces = counted.Traces
 	read.rejections = counted.Dated
+	read.Warnings = counted.Start.HistoryWarnings(o.neededSince(), in.Config.KPIs.Session.Location)
+	for _, text := range read.Warnings {
+		in.Log.Warn("one stream limits the history", "stream", counted.Start.Limit.Stream, "details", text)
+	}
 	advice := adviseMapping(in.Config.Mapping == nil && in.Config.Partition.Count == 0)
 	isEmpty := in.CheckCommand != "" && sumCounter(set, collectors.Events) == 0 // The exporter has its own warnings.
 	subjects := strings.Join(in.Stream.Subjects, ",")

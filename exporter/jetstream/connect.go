@@ -220,7 +220,13 @@ func (c *Config) observe(o *nats.Options) {
 		lastAttempt = err.Error()
 		onError(level, err)
 	}
-	o.AsyncErrorCB = func(_ *nats.Conn, _ *nats.Subscription, err error) { onError(slog.LevelWarn, err) }
+	o.AsyncErrorCB = func(_ *nats.Conn, _ *nats.Subscription, err error) {
+		level := slog.LevelWarn
+		if isDeniedListQuery(err) {
+			level = slog.LevelDebug
+		}
+		onError(level, err)
+	}
 	o.ClosedCB = func(nc *nats.Conn) {
 		err := nc.LastError()
 		if err == nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -34,7 +35,7 @@ func (s *Source) ensure(ctx context.Context) error {
 	}
 	overlaps := errors.Is(err, &jetstream.APIError{ErrorCode: codeOverlap})
 	if overlaps && s.opts.Foreign {
-		return fmt.Errorf("%w; to read that stream, name it with --nats.stream", err)
+		return fmt.Errorf("%w; %s", err, s.overlapRemedy(ctx))
 	}
 	if overlaps {
 		return fmt.Errorf("%w; if that stream already has events in the exporter's schema, read it with --nats.stream; %s",
@@ -58,4 +59,13 @@ func (s *Source) ensure(ctx context.Context) error {
 			"stream", settings.Name, "domain", domain)
 	}
 	return nil
+}
+
+// overlapRemedy says how to read the streams that already store a mapping's subjects.
+func (s *Source) overlapRemedy(ctx context.Context) string {
+	names := StreamsOn(ctx, s.js, s.opts.Create.Subjects)
+	if len(names) < 2 {
+		return "to read that stream, name it with --nats.stream"
+	}
+	return "to read these streams, set --nats.stream=" + strings.Join(names, ",")
 }

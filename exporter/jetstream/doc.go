@@ -14,6 +14,8 @@
 // messages flow, Source.Check inspects the stream for configuration changes and risky settings (inspect_stream_config.go,
 // inspect_upstream_streams.go).
 //
+// A list of streams has one Source for each stream, and merges their messages by stored time (stream_list.go, merge*.go).
+//
 // The hard invariant is that the package never silently skips or repeats a message, or reads from a stream that was replaced. If it
 // cannot be sure, it returns an error, and the engine decides when to retry. Apart from the tick header, the package knows nothing
 // about events, KPIs or metrics, and it persists no state.

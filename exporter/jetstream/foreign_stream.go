@@ -29,10 +29,9 @@ func checkForeignRetention(c *jetstream.StreamConfig) error {
 // the exporter has read it, and asks for no changes, because the stream's other users may depend on them.
 func adviseOnForeign(info *jetstream.StreamInfo, now time.Time) (out []stream.Advice) {
 	const shortAge = 24 * time.Hour
-	const nearlyFull = 0.9 // a stream deletes whole messages, so it stays below its size limit
 	c := &info.Config
 	fillsQuickly := func(used uint64, limit int64) bool {
-		return limit > 0 && float64(used) >= nearlyFull*float64(limit) && now.Sub(info.State.FirstTime) < shortAge
+		return isNearlyFull(used, limit) && now.Sub(info.State.FirstTime) < shortAge
 	}
 	advise := func(when bool, setting, reason string, args ...any) {
 		if when {
@@ -47,6 +46,11 @@ func adviseOnForeign(info *jetstream.StreamInfo, now time.Time) (out []stream.Ad
 	advise(c.MaxMsgsPerSubject > 0, "max_msgs_per_subject", "the stream keeps only the last %d messages of each subject",
 		c.MaxMsgsPerSubject)
 	return out
+}
+
+func isNearlyFull(used uint64, limit int64) bool {
+	const nearlyFull = 0.9 // a stream deletes whole messages, so it stays below its size limit
+	return limit > 0 && float64(used) >= nearlyFull*float64(limit)
 }
 
 // editCommand returns the start of a command that edits the stream. Without --no-ack, the command would switch acknowledgments on.

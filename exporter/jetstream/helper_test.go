@@ -67,6 +67,7 @@ var productionTiming = defaultTiming
 var longTiming = timing{
 	request: time.Minute, cleanup: time.Minute, origin: time.Minute, outage: time.Minute, clusterStartup: time.Hour,
 	expiry: time.Hour, heartbeat: 20 * time.Second, inactive: time.Hour,
+	margin: 50 * time.Millisecond, round: pollInterval,
 	settle: 30 * time.Second, // also determines the interval between retries
 }
 

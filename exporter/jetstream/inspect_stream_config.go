@@ -94,10 +94,10 @@ func (s *Source) inspect(ctx context.Context, at stream.Position) (Report, error
 // adviseOnSubjects returns a warning if the stream's subjects do not fit the configured subjects.
 func (s *Source) adviseOnSubjects(c *jetstream.StreamConfig) []stream.Advice {
 	all := possibleSubjects(c, s.originConfig)
-	if s.opts.HasMapping() && c.Description == foreignDescription && slices.Equal(all, c.Subjects) {
+	if s.opts.HasMapping() && !s.opts.isListed && c.Description == foreignDescription && slices.Equal(all, c.Subjects) {
 		return s.adviseOnCreatedSubjects(c)
 	}
-	unmatched := unmatchedFilters(s.wantedFilter(c), all)
+	unmatched := unmatchedFilters(s.ownSubjects(s.wantedFilter(c), c), all)
 	if len(unmatched) == 0 {
 		return nil
 	}

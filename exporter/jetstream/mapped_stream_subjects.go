@@ -90,8 +90,7 @@ func (s *Source) adviseOnCreatedSubjects(c *jetstream.StreamConfig) []stream.Adv
 	}
 	remedy := fmt.Sprintf("correct --nats.subjects, or run %s --subjects='%s'", editCommand(c), strings.Join(filter, ","))
 	if errors.Is(s.addFailure.err, &jetstream.APIError{ErrorCode: codeOverlap}) {
-		remedy = `another stream already stores a missing subject, so correct --nats.subjects, or follow "Combine several streams" in ` +
-			"deploy/nats/README.md"
+		remedy = "another stream already stores a missing subject, so correct --nats.subjects, or list both streams in --nats.stream"
 	}
 	reason := fmt.Sprintf("the stream stores %s, but the exporter reads %s; %s", subjectList(c.Subjects), subjectList(filter), remedy)
 	return []stream.Advice{{Setting: setting, Reason: reason}}

@@ -91,6 +91,21 @@ func (p *puller) next(ctx context.Context) (stream.Batch, error) {
 	if err := ctx.Err(); err != nil {
 		return stream.Batch{}, err
 	}
+	return p.collect(ctx)
+}
+
+// poll is like next, but returns an empty batch instead of waiting.
+func (p *puller) poll() (stream.Batch, error) {
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	b, err := p.collect(ctx)
+	if errors.Is(err, context.Canceled) {
+		return b, nil
+	}
+	return b, err
+}
+
+func (p *puller) collect(ctx context.Context) (stream.Batch, error) {
 	var b stream.Batch
 	p.batchBytes = 0
 	p.sendRequests()

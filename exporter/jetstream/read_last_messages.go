@@ -17,14 +17,18 @@ import (
 // ReadLast is meant for interactive inspection, so it saves no position and leaves no consumer
 // behind.
 func ReadLast(ctx context.Context, nc *nats.Conn, o Options, n uint64, follow time.Duration, f func(stream.Message)) error {
-	s, err := NewSource(nc, o)
+	r, err := NewReader(ctx, nc, o)
 	if err != nil {
 		return err
 	}
-	return s.readLast(ctx, n, follow, f)
+	return readLast(ctx, r, defaultTiming, n, follow, f)
 }
 
 func (s *Source) readLast(ctx context.Context, n uint64, follow time.Duration, f func(stream.Message)) error {
+	return readLast(ctx, s, s.timing, n, follow, f)
+}
+
+func readLast(ctx context.Context, s Reader, t timing, n uint64, follow time.Duration, f func(stream.Message)) error {
 	defer s.Close() //nolint:errcheck // the server deletes the consumer later
 	info, err := s.Check(ctx, stream.Position{})
 	if err != nil {
@@ -44,6 +48,7 @@ func (s *Source) readLast(ctx context.Context, n uint64, follow time.Duration, f
 		b, err := s.Next(ctx)
 		for _, m := range b.Messages {
 			at.Seq = m.Seq
+			at.Cursor = m.Cursor
 			if !m.Skip {
 				f(m)
 			}
@@ -52,7 +57,7 @@ func (s *Source) readLast(ctx context.Context, n uint64, follow time.Duration, f
 		return ctx.Err() != nil, err
 	}
 	for timedOut := false; left > 0 && !timedOut; { // a timeout means that the remaining messages were deleted
-		timedOut, err = next(s.timing.silence())
+		timedOut, err = next(t.silence())
 		if err != nil && !timedOut {
 			return err
 		}
@@ -66,7 +71,7 @@ func (s *Source) readLast(ctx context.Context, n uint64, follow time.Duration, f
 			select {
 			case <-ctx.Done():
 				return openErr
-			case <-time.After(s.timing.poll()):
+			case <-time.After(t.poll()):
 			}
 		} else if timedOut, err := next(time.Until(end)); err == nil || timedOut {
 			continue

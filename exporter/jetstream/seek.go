@@ -51,8 +51,13 @@ func (s *Source) SeqBefore(ctx context.Context, t time.Time) (uint64, error) {
 	case t.After(verified.State.LastTime):
 		return verified.State.LastSeq, nil
 	}
-	// The consumer has no subject filter, because the server would have to scan the stream to count its pending messages.
-	info, err := s.probe(ctx, verified, jetstream.ConsumerConfig{DeliverPolicy: jetstream.DeliverByStartTimePolicy, OptStartTime: &t})
+	// A subject filter makes the server scan the stream to count the pending messages. Only a list sets it, because there the daemon
+	// seeks too, and its NATS user may be limited to those subjects.
+	cfg := jetstream.ConsumerConfig{DeliverPolicy: jetstream.DeliverByStartTimePolicy, OptStartTime: &t}
+	if s.opts.isListed {
+		cfg.FilterSubjects = verified.consumerFilter
+	}
+	info, err := s.probe(ctx, verified, cfg)
 	if err != nil {
 		return 0, fmt.Errorf("failed to find the messages of %s in stream %s: %w", t.UTC().Format(time.RFC3339), s.opts.Stream, err)
 	}

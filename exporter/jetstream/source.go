@@ -26,12 +26,15 @@ const (
 // Options configures a Source.
 type Options struct {
 	API      API      // the JetStream API that serves the stream
-	Stream   string   // stream name; required
+	Stream   string   // stream name, or a list of names for NewReader and Follow; required
 	Subjects []string // subjects to read; empty means the whole stream
 	// Foreign means that the stream holds the bots' own messages, which a mapping translates. Such a stream is configured for its owner's
 	// needs, and its subjects may carry requests.
 	Foreign bool
-	Kept    KeptMapping // applies only if Foreign is false
+	Kept    KeptMapping     // applies only if Foreign is false
+	Known   stream.Position // an exporter's position, which can tell NewReader whether Stream is a list; may be zero
+
+	isListed bool // whether the stream is one of a list
 
 	StaleConsumer string // consumer that an earlier process may have left behind; the first Open deletes it
 	// OnCreateConsumer, if set, is called with each consumer's name before the consumer is created. The
@@ -87,6 +90,8 @@ type Source struct {
 }
 
 var _ stream.Source = (*Source)(nil)
+
+var errNotOpen = errors.New("source is not open")
 
 // NewSource returns a Source that uses nc. The caller remains responsible for closing nc.
 func NewSource(nc *nats.Conn, o Options) (*Source, error) {
@@ -197,13 +202,23 @@ func (s *Source) startReading(ctx context.Context, verified *verifiedStream, at 
 // counted, such as the server's delete markers, are included with Skip set.
 func (s *Source) Next(ctx context.Context) (stream.Batch, error) {
 	if s.pull == nil {
-		return stream.Batch{}, errors.New("source is not open")
+		return stream.Batch{}, errNotOpen
 	}
 	b, err := s.pull.next(ctx)
 	s.outage.received.Add(uint64(len(b.Messages)))
 	if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 		return b, err // the caller's context has ended, so do not blame an earlier permission violation
 	}
+	return b, s.explain(err)
+}
+
+// poll is like Next, but returns an empty batch instead of waiting.
+func (s *Source) poll() (stream.Batch, error) {
+	if s.pull == nil {
+		return stream.Batch{}, errNotOpen
+	}
+	b, err := s.pull.poll()
+	s.outage.received.Add(uint64(len(b.Messages)))
 	return b, s.explain(err)
 }
 

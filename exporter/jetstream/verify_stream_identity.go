@@ -37,7 +37,7 @@ func (s *Source) chooseFilter(info *jetstream.StreamInfo, at stream.Position) *v
 			v.filter = was
 		}
 	}
-	v.consumerFilter = consumerFilter(v.filter, &info.Config)
+	v.consumerFilter = consumerFilter(s.ownSubjects(v.filter, &info.Config), &info.Config)
 	return v
 }
 
@@ -48,6 +48,11 @@ func (s *Source) verify(ctx context.Context, at stream.Position) (*verifiedStrea
 	info, err := s.settledInfo(ctx, at)
 	if err != nil {
 		return nil, err
+	}
+	if s.opts.isListed {
+		if err := checkListed(&info.Config); err != nil {
+			return nil, err
+		}
 	}
 	if s.opts.Foreign {
 		if err := checkForeignRetention(&info.Config); err != nil {
@@ -66,6 +71,7 @@ func (s *Source) verify(ctx context.Context, at stream.Position) (*verifiedStrea
 	case at.Seq == 0:
 	case at.Seq < info.State.FirstSeq:
 		v.gone = true
+	case at.Time == 0: // the position follows a message that has not been read
 	default:
 		v.gone, err = s.verifyAnchor(ctx, info, at)
 	}
@@ -87,6 +93,8 @@ func (s *Source) settledInfo(ctx context.Context, at stream.Position) (*jetstrea
 			return nil, err
 		case at.Created.IsZero():
 			return info, nil
+		case at.IsMerged():
+			return nil, leaveList(at, s.opts.Stream)
 		case !info.Created.Equal(at.Created):
 			return nil, mismatchCreated(at.Created, info.Created)
 		case info.State.LastSeq >= at.Seq:

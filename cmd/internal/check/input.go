@@ -4,9 +4,11 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input/inputfile"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
@@ -42,19 +44,25 @@ func (c *checker) checkFile(ctx context.Context, file *inputfile.File, stderr io
 	}
 }
 
-// explainEmptyStream returns the exporter's warning if the stream does not store the subjects, and "" otherwise.
-func explainEmptyStream(ctx context.Context, nc *nats.Conn, o jetstream.Options) (warning string) {
+// explainMissingMessages returns the exporter's warnings about subjects that no stream stores, and about the clocks and the history of a list.
+func explainMissingMessages(ctx context.Context, nc *nats.Conn, o jetstream.Options, zone *time.Location) (warnings []string) {
 	o.Report = func(r jetstream.Report) {
 		for _, advice := range r.Advice {
-			if advice.Setting == stream.AdviceSubjects {
-				warning = advice.Reason
+			switch {
+			case advice.Setting != stream.AdviceSubjects && advice.Setting != self.AdviceClock:
+			case advice.Stream != "":
+				warnings = append(warnings, "stream "+advice.Stream+": "+advice.Reason)
+			default:
+				warnings = append(warnings, advice.Reason)
 			}
 		}
 	}
-	if source, err := jetstream.NewSource(nc, o); err == nil {
-		_, _ = source.Check(ctx, stream.Position{}) // The check itself has succeeded, so a failure only costs the warning.
+	source, err := jetstream.NewReader(ctx, nc, o)
+	if err != nil {
+		return nil // The check itself has succeeded, so a failure only costs the warnings.
 	}
-	return warning
+	info, _ := source.Check(ctx, stream.Position{})
+	return append(warnings, info.Cursor.HistoryWarnings(time.Time{}, zone)...)
 }
 
 // lineEraser removes the progress bar from a terminal before each line of output.

@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"log/slog"
+	"strings"
 	"time"
 
 	"github.com/prometheus/common/model"
@@ -30,7 +31,8 @@ func AddNATSFlags(c FlagSet) *NATSFlags {
 	f := &NATSFlags{}
 	c.Flag("nats.url", "URL of the NATS server. For a cluster, separate the URLs with commas or repeat the flag.").Default(DefaultServer).
 		StringsVar(&f.connection.URLs)
-	name := c.Flag("nats.stream", "Name of the JetStream stream that stores the events.")
+	name := c.Flag("nats.stream", "Name of the JetStream stream that stores the events. With --mapping.file, you can list "+
+		"several streams, separated by commas.")
 	f.streamIsSet = TrackSet(name)
 	name.Default(DefaultStream).StringVar(&f.source.Stream)
 	subjects := c.Flag("nats.subjects", "NATS subjects of the events in the stream. Separate several subjects with commas or repeat the "+
@@ -73,6 +75,7 @@ func AddNATSFlags(c FlagSet) *NATSFlags {
 // stream. Call it after settings.Config.
 func (f *NATSFlags) InheritStream(settings *SettingFlags) {
 	stored := &settings.stored
+	f.source.Known = stored.Position
 	if f.streamIsSet() || stored.Stream == "" || config.Defaults().WithFingerprint(stored.Fingerprint).Mapping == nil {
 		return
 	}
@@ -83,6 +86,7 @@ func (f *NATSFlags) InheritStream(settings *SettingFlags) {
 // SourceOptions returns the stream and the subjects to read. An error means that a flag is invalid.
 func (f *NATSFlags) SourceOptions() (jetstream.Options, error) {
 	o := f.source
+	o.Stream = strings.ReplaceAll(o.Stream, ", ", ",")
 	o.Subjects = SplitList(o.Subjects)
 	err := o.Check()
 	return o, err

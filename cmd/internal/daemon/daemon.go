@@ -143,7 +143,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	background.Go(func() { relaxGC(ctx, func() bool { return eng.Status().CaughtUp }) })
 	background.Go(func() { d.announceReady(ctx, eng) })
 
-	err = d.runEngine(ctx, eng, source)
+	err = d.runEngine(ctx, eng, source.Follow())
 	stop()
 	stopWebServer(server)
 	background.Wait()

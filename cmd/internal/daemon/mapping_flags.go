@@ -21,7 +21,7 @@ func (d *daemon) resolveMapping(eng *engine.Engine) {
 	kept.IsInEffect = func() bool { return eng.ConfiguredSettings().Mapping != nil }
 	at := eng.Position()
 	needsFlagSubjects := d.subjectsAreSet || d.receiver != nil // The receiver publishes to the flag's subjects.
-	if needsFlagSubjects || at.Stream != d.source.Stream {
+	if needsFlagSubjects || !at.IsIn(d.source.Stream) {
 		return
 	}
 	kept.IsFallback = d.cfg.OnMismatch == config.Reset // The user may want a recount of the default subjects.

@@ -3,9 +3,12 @@ package daemon
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync/atomic"
+	"time"
 
 	"github.com/alecthomas/kingpin/v2"
+	"github.com/nats-io/nats.go"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
@@ -73,7 +76,39 @@ func ReceiveCommand(app *kingpin.Application) (string, cli.Command) {
 		defer c.Chats.Conn.Close()
 		log.Limiter.On()
 		go relaxGC(ctx, func() bool { return false })
-		return 0, r.serve(ctx, nc, c)
+		ctx, stop := context.WithCancel(ctx)
+		background := &tasks{stop: stop}
+		background.Go(func() { refuseStreamList(ctx, nc, source, background.fail) })
+		err = r.serve(ctx, nc, c)
+		stop()
+		background.Wait()
+		if refusal := background.failure.Get(); refusal != nil {
+			return 2, refusal
+		}
+		return 0, err
+	}
+}
+
+// refuseStreamList calls fail if --nats.stream is a list, as it is if the receiver shares an exporter's environment. It waits for NATS,
+// because only the server can tell a list from a name with a comma.
+func refuseStreamList(ctx context.Context, nc *nats.Conn, o jetstream.Options, fail func(error)) {
+	source, err := jetstream.NewSource(nc, o)
+	if err != nil {
+		fail(err)
+		return
+	}
+	for ctx.Err() == nil {
+		isList, err := source.IsList(ctx, true)
+		if isList {
+			fail(fmt.Errorf("the receiver cannot publish to the list --nats.stream=%s; name the one stream that stores %s", o.Stream, o.Subjects[0]))
+		}
+		if err == nil {
+			return
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(time.Second):
+		}
 	}
 }
 

@@ -73,6 +73,7 @@ func (h *historyReports) read(ctx context.Context, o report.Options, progress fu
 	}
 	o.Traces = h.watcher.TraceReports()
 	o.Handovers = h.watcher.HandoverProblems()
+	source.NoteLimit(h.engine.Position().Cursor, o.Period)
 	return report.Make(ctx, source, o)
 }
 

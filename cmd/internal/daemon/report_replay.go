@@ -46,6 +46,7 @@ func (d *daemon) newStreamReader(eng *engine.Engine) *streamReader {
 // input returns the stream with the engine's current settings. Each read opens its own connection and consumer, and logs nothing.
 func (s *streamReader) input() *input.Events {
 	in := input.Events{Config: s.engine.ConfiguredSettings(), NATS: s.nats, Stream: s.source}
+	in.Stream.Known = s.engine.Position()
 	return in.WithoutLog()
 }
 

@@ -89,7 +89,7 @@ func (o *Options) isChatOfNewRelease(f *session.Fact) bool {
 
 // findRelease returns the time of the latest custom event "release" in span or, if o names a new
 // version, of that version's first event. It returns the zero time if there is no such event.
-func findRelease(ctx context.Context, in *input.Events, source *jetstream.Source, o Options, span timetext.TimeRange) (time.Time, error) {
+func findRelease(ctx context.Context, in *input.Events, source jetstream.Reader, o Options, span timetext.TimeRange) (time.Time, error) {
 	var quiet time.Duration
 	if o.New != "" {
 		quiet = readHistory

@@ -42,9 +42,10 @@ type StreamOptions struct {
 
 // StreamResult describes the stream that Stream has read.
 type StreamResult struct {
-	Opened      time.Time // when the stream was first opened
-	Expired     bool      // the stream no longer has its oldest messages
-	HasMessages bool      // on any subject
+	Opened      time.Time      // when the stream was first opened
+	Expired     bool           // the stream no longer has its oldest messages
+	HasMessages bool           // on any subject
+	Start       *stream.Cursor // where the history begins; nil for a single stream
 	Dated       DatedRejections
 	Traces      []tracesummary.Report // the findings about traces, as of the last message
 }
@@ -127,7 +128,7 @@ type streamReader struct {
 
 // begin records the state of the stream when it is first opened.
 func (s *streamReader) begin(now time.Time, info stream.Info) {
-	s.result = StreamResult{Opened: now, Expired: info.First > 1, Dated: DatedRejections{}}
+	s.result = StreamResult{Opened: now, Expired: info.First > 1, Start: info.Cursor, Dated: DatedRejections{}}
 	s.result.HasMessages = info.Last >= max(1, info.First)
 	s.position.Stream = info.Name
 	s.position.Created = info.Created
@@ -179,7 +180,7 @@ func (s *streamReader) applyMessages(ctx context.Context, info stream.Info) erro
 			if s.ChatHistory > 0 && m.Seq > s.chatsRead && mustInherit(results) {
 				return errNeedsEarlierChats
 			}
-			s.countLost(m.Seq-s.position.Seq-1, info)
+			s.countLost(m.MissingAfter(s.position.Seq), info)
 			s.apply(m, results)
 			s.position.Applied = stream.NewApplied(m, s.position.Count+1)
 			if !s.Until.IsZero() && time.Unix(0, s.set.Clock()).After(s.Until) {

@@ -88,6 +88,7 @@ func historySource(ctx context.Context, in *input.Events, storagePath string, o 
 		in.Log.Info(skipped, "reason", "the stream is more precise or more complete for this period")
 		return nil
 	}
+	source.NoteLimit(cp.Cursor, o.Period)
 	if streamErr == nil && extent.Messages > 0 {
 		o.Traces, o.Handovers = latestFindings(ctx, in, extent)
 	}
@@ -147,7 +148,7 @@ func otherStream(in *input.Events, cp *engine.Checkpoint, extent stream.Extent, 
 	switch {
 	case isDefault && !available: // The user has named only the data directory.
 		return ""
-	case cp.Stream != in.Stream.Stream || !sameSubjects:
+	case !cp.IsIn(in.Stream.Stream) || !sameSubjects:
 		return fmt.Sprintf("the exporter has --nats.stream=%s and --nats.subjects=%s", cp.Stream, strings.Join(cp.Subjects, ","))
 	case available && existedBesideIt:
 		return "the exporter counts another stream with the same name; check --nats.url"

@@ -4464,7 +4464,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: max by (cluster, namespace, job, setting) (last_over_time(bot_exporter_stream_advice{setting=~"subjects|origin"}[5m])) > 0
+              expr: max by (cluster, namespace, job, setting, stream) (last_over_time(bot_exporter_stream_advice{setting=~"subjects|origin|waiting|clock"}[5m])) > 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -4505,10 +4505,11 @@ groups:
         for: 5m
         missing_series_evals_to_resolve: 1
         annotations:
-          summary: 'Job {{ .Labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low or not updating.'
+          summary: >-
+            Job {{ .Labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low or not updating.
+            {{- with index .Labels "stream" }} Check the stream {{ . }}.{{ end }}
           description: >-
-            The exporter looks healthy, but there is a problem with the "{{ .Labels.setting }}" setting of its NATS stream. The runbook explains how to check this
-            setting.
+            The exporter reports the problem "{{ .Labels.setting }}" for a NATS stream. Its status page has the details, and the runbook has the remedy.
             {{- with index .Labels "cluster" }} Cluster: {{ . }}.{{ end }}
             {{- with index .Labels "namespace" }} Namespace: {{ . }}.{{ end }}
           __dashboardUid__: bot-exporter

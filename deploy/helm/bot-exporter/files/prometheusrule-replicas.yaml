@@ -1616,18 +1616,19 @@ spec:
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
-        # Fires if an exporter reports that the stream does not store the expected subjects, or fails to copy messages from another stream.
+        # Fires if an exporter reports that a stream does not store the expected subjects, fails to copy messages from another stream, holds up the other streams of a list, or differs from their clocks by more than 2 seconds.
         - alert: BotStreamUnread
-          expr: max by (cluster, namespace, job, setting) (last_over_time(bot_exporter_stream_advice{setting=~"subjects|origin"}[5m])) > 0
+          expr: max by (cluster, namespace, job, setting, stream) (last_over_time(bot_exporter_stream_advice{setting=~"subjects|origin|waiting|clock"}[5m])) > 0
           for: 5m
           labels:
             module: exporter
             severity: critical
           annotations:
-            summary: 'Job {{ $labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low or not updating.'
+            summary: >-
+              Job {{ $labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low or not updating.
+              {{- with index $labels "stream" }} Check the stream {{ . }}.{{ end }}
             description: >-
-              The exporter looks healthy, but there is a problem with the "{{ $labels.setting }}" setting of its NATS stream. The runbook explains how to check this
-              setting.
+              The exporter reports the problem "{{ $labels.setting }}" for a NATS stream. Its status page has the details, and the runbook has the remedy.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamUnread.md

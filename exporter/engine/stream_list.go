@@ -1,0 +1,85 @@
+package engine
+
+import (
+	"log/slog"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+// adoptCursor stores a list's new cursor in the position. The caller must hold e.mu.
+func (e *Engine) adoptCursor(c *stream.Cursor) {
+	if c != nil && c != e.position.Cursor {
+		e.position.Cursor = c
+		e.checkpointer.forced.Store(true) // so that the next regular checkpoint is not skipped
+	}
+}
+
+// listOpened continues from the cursor of a list that has just been opened. It does nothing for a single stream.
+func (e *Engine) listOpened(c *stream.Cursor) {
+	if c == nil {
+		return
+	}
+	if e.position.Cursor == nil {
+		for _, text := range c.HistoryWarnings(time.Time{}, e.cfg.KPIs.Session.Location) {
+			e.log.Warn("one stream limits the history", "stream", c.Limit.Stream, "details", text)
+		}
+	}
+	e.adoptCursor(c)
+	e.recorder.SkipUntil(c.GapUntil)
+}
+
+// reconcileList is reconcile for a list of streams, where only the source can find the position at which to resume.
+func (e *Engine) reconcileList(m *stream.Mismatch) error {
+	resume := m.Resume
+	switch policy := e.cfg.OnMismatch; {
+	case m.Field == stream.FieldStreams:
+	case policy == config.Halt:
+		return m
+	case resume == nil && m.Field == "last_sequence": // a stream has lost messages between the checkpoint and the last scrape
+		at := e.Position()
+		resume = &at
+	case resume == nil || m.IsUnrelated && policy != config.Rebase:
+		return unrelatedStreamError{m}
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if m.Field == stream.FieldStreams {
+		e.log.Info("switching to other streams; their older messages are not counted", "from", m.Want, "to", m.Have)
+	} else {
+		e.log.Warn("stream has changed; resuming with its first uncounted message", "stream", m.Stream, "field", m.Field, "have", m.Have,
+			"want", m.Want)
+		e.recorder.Interrupt()
+	}
+	if e.total(collectors.Events) == 0 { // as with a new mapping, the history is worth more than the rejections
+		e.recount()
+		e.switchSettings(e.cfg)
+		return nil
+	}
+	e.resumeAt(*resume)
+	return nil
+}
+
+// resumeAt continues with the same counts at a position whose sequence numbers are unrelated to the previous ones.
+func (e *Engine) resumeAt(at stream.Position) {
+	at.Epoch = e.position.Epoch + 1
+	e.applied = appliedHistory{}
+	if at.Time != 0 {
+		at.Count = max(at.Count, 1)
+		e.applied.add(at.Applied)
+	} else {
+		at.Count = 0 // a checkpoint stores the count only with an applied message
+	}
+	e.restartAt(at)
+	e.checkpointer.trigger() // after a crash, the old position could no longer be replayed
+}
+
+// withStream adds the name of one stream of a list to the log lines, unless it is empty.
+func withStream(log *slog.Logger, name string) *slog.Logger {
+	if name == "" {
+		return log
+	}
+	return log.With("stream", name)
+}

@@ -1,0 +1,202 @@
+package jetstream
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+// input is one stream of a list.
+type input struct {
+	*Source
+	subjects []string         // the filter of the merged position
+	received stream.Part      // the position after the last fetched message
+	queue    []stream.Message // fetched messages that have not been released
+	pending  uint64           // messages after the queue, according to the consumer
+
+	// According to the last survey, no message to read was stored before the time mark, unless its sequence number is at most end.
+	mark       int64
+	end        uint64
+	leader     *leaderInfo
+	applied    []string // the filter that the server applies
+	inspection Report
+	surveyed   time.Time
+
+	readUntil      int64 // all earlier messages have been fetched
+	possibleLossAt time.Time
+	hasRetried     bool // whether the consumer has been replaced since it last delivered a message
+	wasAhead       bool // whether the next message was from the future
+}
+
+// streamError is an error that stops the merge because of one stream.
+type streamError struct {
+	name string
+	err  error
+}
+
+func (e *streamError) Error() string { return fmt.Sprintf("stream %s: %s", e.name, e.err) }
+func (e *streamError) Unwrap() error { return e.err }
+
+// blame names the stream in an error. It hides a *stream.Mismatch, because the caller could not resolve it without reopening the merger.
+func (in *input) blame(err error) error {
+	var mismatch *stream.Mismatch
+	switch {
+	case errors.As(err, &mismatch):
+		err = errors.New("it was re-created or has lost its newest messages")
+	case errors.Is(err, stream.ErrNoStream):
+		err = fmt.Errorf("%w%s, and all counting waits for it; create it, or remove it from --nats.stream before the other streams "+
+			"delete their unread messages", stream.ErrNoStream, in.opts.API.location())
+	}
+	return &streamError{in.opts.Stream, err}
+}
+
+// survey verifies the stream against the received position, and asks its leader where the messages to read end.
+func (in *input) survey(ctx context.Context) error {
+	asked := time.Now()
+	info, err := in.Check(ctx, in.received.Position(in.subjects))
+	if err != nil {
+		return err
+	}
+	leader := in.latest.Load()
+	end, err := in.lastToRead(ctx, leader, info.Subjects)
+	if err != nil {
+		return err
+	}
+	in.leader = leader
+	in.end = end
+	in.applied = info.Subjects
+	in.surveyed = asked
+	in.mark = asked.UnixNano()
+	if leader.hasClock {
+		in.mark = leader.TimeStamp.UnixNano()
+	}
+	in.notePossibleLoss()
+	return nil
+}
+
+// lastToRead returns the sequence number of the last stored message that matches the filter. It may return 0 if that has been received.
+func (in *input) lastToRead(ctx context.Context, leader *leaderInfo, filter []string) (end uint64, err error) {
+	state := &leader.State
+	switch {
+	case state.Msgs == 0 || state.LastSeq <= in.received.Seq:
+		return 0, nil
+	case len(filter) == 0 && state.NumDeleted == 0:
+		return state.LastSeq, nil
+	case len(filter) == 0:
+		filter = []string{">"}
+	}
+	for _, subject := range filter {
+		last, err := in.LastOn(ctx, subject)
+		if err != nil {
+			return 0, fmt.Errorf("failed to find the last message on %s: %w", subject, err)
+		}
+		if last != nil {
+			end = max(end, last.Seq)
+		}
+	}
+	return end, nil
+}
+
+// isFiltered reports whether gaps in the sequence numbers are normal.
+func (in *input) isFiltered() bool { return len(in.applied) > 0 }
+
+// isDrained reports whether every message of the last survey has been fetched.
+func (in *input) isDrained() bool { return in.received.Seq >= in.end }
+
+// hasDropped reports whether the stream has deleted messages up to seq that were neither fetched nor gone when it joined the list.
+func (in *input) hasDropped(seq uint64) bool { return seq > max(in.received.Seq, in.received.Joined) }
+
+// lostTo returns the sequence number up to which the unread messages were deleted, or 0 if no loss is certain.
+func (in *input) lostTo() uint64 {
+	seq := max(in.leader.State.FirstSeq, 1) - 1
+	if in.isDrained() {
+		seq = in.leader.State.LastSeq
+	}
+	if in.isFiltered() || !in.hasDropped(seq) {
+		return 0
+	}
+	return seq
+}
+
+// notePossibleLoss records whether a filtered stream has deleted messages from a time that has not been read.
+func (in *input) notePossibleLoss() {
+	isOvertaken := in.hasDropped(max(in.leader.State.FirstSeq, 1) - 1)
+	unreadSince := max(in.readUntil, in.received.Newest())
+	if in.isFiltered() && isOvertaken && in.leader.completeSince(in.mark) > unreadSince {
+		in.possibleLossAt = time.Now()
+	}
+	if in.isDrained() {
+		in.readUntil = in.mark
+	}
+}
+
+// start creates a consumer that delivers the messages after a position.
+func (in *input) start(ctx context.Context, at stream.Part) error {
+	in.received = at
+	in.queue = nil
+	if in.wasAhead { // The engine must not become ready until that message is due.
+		next, _, err := in.Peek(ctx, at.Position(in.subjects))
+		if err == nil && next != nil {
+			err = in.checkNotAhead(next)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	info, err := in.Open(ctx, at.Position(in.subjects))
+	in.pending = info.Pending
+	return err
+}
+
+// checkNotAhead returns an error for a message from the future, which would silently hold back the rest of its stream.
+func (in *input) checkNotAhead(m *stream.Message) error {
+	stored := time.Unix(0, m.Time)
+	in.wasAhead = time.Until(stored) > in.leader.clockOffset+in.timing.margin
+	if !in.wasAhead {
+		return nil
+	}
+	return fmt.Errorf("message %d has the future stored time %s, because the server's clock was ahead; counting waits until then, unless "+
+		"you delete the message with: nats stream rmm %s %d", m.Seq, stored.UTC().Format(time.RFC3339), in.opts.Stream, m.Seq)
+}
+
+// fetch fills the empty queue. It waits only if the last survey has promised a message.
+func (in *input) fetch(ctx context.Context) error {
+	b, err := in.nextBatch(ctx)
+	if err != nil && ctx.Err() == nil && !in.hasRetried {
+		// A sparse stream can wait so long for the others that its consumer expires.
+		in.hasRetried = true
+		if err = in.start(ctx, in.received); err == nil {
+			b, err = in.nextBatch(ctx)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if len(b.Messages) == 0 {
+		in.pending = 0
+		return nil
+	}
+	last := &b.Messages[len(b.Messages)-1]
+	in.received.Seq = last.Seq
+	in.received.Time = last.Time
+	in.queue = b.Messages
+	in.pending = b.Pending
+	in.hasRetried = false
+	return nil
+}
+
+func (in *input) nextBatch(ctx context.Context) (stream.Batch, error) {
+	if in.isDrained() {
+		return in.poll()
+	}
+	waitCtx, cancel := context.WithTimeout(ctx, in.timing.silence())
+	defer cancel()
+	b, err := in.Next(waitCtx)
+	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
+		err = in.explain(fmt.Errorf("%w, although the stream has unread messages", ErrSilence))
+	}
+	return b, err
+}

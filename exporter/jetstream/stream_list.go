@@ -1,0 +1,149 @@
+package jetstream
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+// Reader reads one stream, or a list of streams as if they were one.
+type Reader interface {
+	stream.Seeker
+	Extent(ctx context.Context) (stream.Extent, error)
+	MatchesNothing() bool
+	seqBeforeLast(ctx context.Context, info stream.Info, n uint64) (uint64, error)
+}
+
+// NewReader returns a Reader for the stream or the list in o.Stream. It contacts the server only if o.Stream could be either.
+func NewReader(ctx context.Context, nc *nats.Conn, o Options) (Reader, error) {
+	s, err := NewSource(nc, o)
+	if err != nil {
+		return nil, err
+	}
+	return s.reader(ctx, o.Known)
+}
+
+func (s *Source) reader(ctx context.Context, known stream.Position) (Reader, error) {
+	if !s.opts.HasMapping() {
+		return s, nil
+	}
+	isList := known.IsMerged()
+	if !known.IsIn(s.opts.Stream) {
+		var err error
+		if isList, err = s.IsList(ctx, s.opts.Create != nil); err != nil {
+			return nil, err
+		}
+	}
+	if isList {
+		return newMerger(s)
+	}
+	return s, nil
+}
+
+// IsList reports whether Options.Stream is a list, rather than a stream with a comma in its name. If mayBeNew is true, that stream may
+// still be created, so a list must name at least one stream that exists.
+func (s *Source) IsList(ctx context.Context, mayBeNew bool) (bool, error) {
+	names := stream.SplitList(s.opts.Stream)
+	if len(names) == 0 || !strings.Contains(s.opts.Stream, ",") {
+		return false, nil
+	}
+	if exists, err := s.exists(ctx, s.opts.Stream); exists || err != nil {
+		return false, err
+	}
+	if !mayBeNew {
+		return true, nil
+	}
+	for _, name := range names {
+		if exists, err := s.exists(ctx, name); exists || err != nil {
+			return exists, err
+		}
+	}
+	return false, nil
+}
+
+// exists reports whether the NATS user can see the named stream.
+func (s *Source) exists(ctx context.Context, name string) (bool, error) {
+	if err := waitConnected(ctx, s.nc, s.timing.request, s.opts.Failed); err != nil {
+		return false, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.timing.request)
+	defer cancel()
+	err := s.opts.API.CheckPermission(ctx, s.nc, "STREAM.INFO."+name)
+	if err == nil {
+		_, err = s.js.Stream(ctx, name)
+	}
+	switch {
+	case err == nil:
+		return true, nil
+	case errors.Is(err, jetstream.ErrStreamNotFound), errors.Is(err, nats.ErrPermissionViolation), errors.Is(err, nats.ErrNoResponders):
+		return false, nil
+	}
+	return false, fmt.Errorf("failed to get information about stream %s%s: %w", name, s.opts.API.location(), err)
+}
+
+// isDeniedListQuery reports whether err is the expected answer to IsList for a NATS user who may read only the listed streams.
+func isDeniedListQuery(err error) bool {
+	_, name, isQuery := strings.Cut(err.Error(), ".STREAM.INFO.")
+	return errors.Is(err, nats.ErrPermissionViolation) && isQuery && strings.Contains(name, ",")
+}
+
+// Follow returns the source for the engine. Unlike NewReader, it needs no connection yet. For a list, the source holds back new messages
+// until their order is certain, so that a replay after a crash has the same result.
+func (s *Source) Follow() stream.Source { return &follower{Source: s, single: s} }
+
+// follower chooses between a stream and a list whenever it is opened, until the position shows which of them Options.Stream names.
+type follower struct {
+	stream.Source
+	single *Source
+}
+
+// Open implements stream.Source.
+func (f *follower) Open(ctx context.Context, at stream.Position) (stream.Info, error) {
+	chosen, err := f.single.reader(ctx, at)
+	if err != nil {
+		return stream.Info{}, err
+	}
+	m, isList := chosen.(*merger)
+	if _, wasList := f.Source.(*merger); isList != wasList {
+		_ = f.Close() // The consumers expire if this fails.
+		f.Source = chosen
+	}
+	if isList {
+		m.margin = m.timing.margin
+	}
+	return f.Source.Open(ctx, at)
+}
+
+// checkListed returns an error unless the stream can be merged with others. A copy would duplicate the messages of its origin, and
+// receives them too late for their stored times.
+func checkListed(c *jetstream.StreamConfig) error {
+	const recipe = `"Combine several streams" in deploy/nats/README.md`
+	switch {
+	case c.Mirror != nil:
+		return fmt.Errorf("a list in --nats.stream cannot include a mirror; list its origin %s instead, or follow %s", c.Mirror.Name, recipe)
+	case len(c.Sources) > 0:
+		return errors.New("a list in --nats.stream cannot include a stream with sources; list its origins instead, or add the other " +
+			"streams to its sources and read only this stream")
+	case c.Retention == jetstream.InterestPolicy:
+		return fmt.Errorf("%w: a list in --nats.stream needs limits retention, but the stream has interest retention; follow %s instead",
+			ErrRetention, recipe)
+	}
+	return nil
+}
+
+// ownSubjects removes the other streams' subjects from the filter for one stream of a list, because the NATS user may be allowed to
+// read only certain subjects of the stream.
+func (s *Source) ownSubjects(filter []string, c *jetstream.StreamConfig) []string {
+	if !s.opts.isListed || matchesNothing(filter, StoredSubjects(c)) {
+		return filter
+	}
+	others := unmatchedFilters(filter, StoredSubjects(c))
+	return slices.DeleteFunc(slices.Clone(filter), func(subject string) bool { return slices.Contains(others, subject) })
+}
