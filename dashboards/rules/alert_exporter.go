@@ -265,7 +265,7 @@ func exporterAlerts() []alertSpec {
 				"subjects that the exporter reads. If the stream copies its messages from another stream, the copying " +
 				"may have stopped or be skipping messages. One stream of a list may be unreachable, or have a wrong clock.",
 			Threshold: "an exporter reports that a stream does not store the expected subjects, fails to copy messages " +
-				"from another stream, holds up the other streams of a list, or differs from their clocks by more than 2 seconds",
+				"from another stream, or disturbs a list of streams through an outage or a wrong clock",
 		}),
 		alert("BotSeriesNearLimit", Usage{Common: Common{Severity: warning, For: 15 * minute}, Above: 0.9}, seriesMissing),
 	}

@@ -1598,7 +1598,7 @@ spec:
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
-        # Fires if an exporter reports that a stream does not store the expected subjects, fails to copy messages from another stream, holds up the other streams of a list, or differs from their clocks by more than 2 seconds.
+        # Fires if an exporter reports that a stream does not store the expected subjects, fails to copy messages from another stream, or disturbs a list of streams through an outage or a wrong clock.
         - alert: BotStreamUnread
           expr: max by (cluster, namespace, job, setting, stream) (last_over_time(bot_exporter_stream_advice{setting=~"subjects|origin|waiting|clock"}[5m])) > 0
           for: 5m

@@ -218,7 +218,9 @@ func kpiLines(text string) (list []string) {
 
 func TestSelfMetricsMatchTheirDefinitions(t *testing.T) {
 	r := busyServer(t)
-	r.SetAdvice([]stream.Advice{{Setting: "duplicate_window", Reason: "it is short"}, {Setting: stream.AdviceSubjects, Reason: "no events can arrive on x"}})
+	r.SetAdvice([]stream.Advice{
+		{Stream: "A", Setting: "max_age", Reason: "it is short"}, {Stream: "B", Setting: stream.AdviceSubjects, Reason: "no events can arrive on x"},
+	})
 	_, _, text := r.get("/-/ready")
 	require.Equal(t, "ready\nwarning: no events can arrive on x\n", text)
 	families := r.metrics()
@@ -239,6 +241,17 @@ func TestSelfMetricsMatchTheirDefinitions(t *testing.T) {
 	for name := range families {
 		require.False(t, strings.HasPrefix(name, "bot_exporter_"), name)
 	}
+}
+
+func TestAdviceHasAStreamLabelOnlyForAList(t *testing.T) {
+	r := run(t, enginetest.NewSource(), enginetest.Store{})
+	r.SetAdvice([]stream.Advice{{Setting: "storage"}, {Stream: "A", Setting: "max_age"}, {Stream: "B", Setting: "max_age"}, {Stream: "B", Setting: "max_age", Reason: "again"}})
+	_, _, text := r.get("/metrics")
+	require.Contains(t, text, `gauge
+bot_exporter_stream_advice{setting="storage"} 1
+bot_exporter_stream_advice{setting="max_age",stream="A"} 1
+bot_exporter_stream_advice{setting="max_age",stream="B"} 1
+#`)
 }
 
 func TestReloadEndpointChecksMethodAndOrigin(t *testing.T) {

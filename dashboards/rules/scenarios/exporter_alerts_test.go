@@ -117,6 +117,14 @@ var exporterScenarios = []scenario{
 	},
 	{rule: "BotStreamUnread", lasts: 10 * minute, inputs: inputs{"advice": gauge(`bot_exporter_stream_advice{setting="subjects"}`, 0, 1)}},
 	{
+		rule: "BotStreamUnread", variant: "waiting", lasts: 10 * minute,
+		inputs: inputs{"advice": gauge(`bot_exporter_stream_advice{setting="waiting",stream="DESK"}`, 0, 1)},
+	},
+	{
+		rule: "BotStreamUnread", variant: "clock", lasts: 10 * minute,
+		inputs: inputs{"advice": gauge(`bot_exporter_stream_advice{setting="clock",stream="SURVEY"}`, 0, 1)},
+	},
+	{
 		rule: "BotSeriesNearLimit", lasts: 20 * minute, step: minute,
 		inputs:    inputs{"used": gauge("bot_exporter_series", 80, 95), "limit": gauge("bot_exporter_series_limit", 100, 100)},
 		condition: func(h randomHistory) bool { return h.value("used")/h.value("limit") > 0.9 },
