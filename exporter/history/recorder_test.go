@@ -312,6 +312,38 @@ func TestGapNeedsAnInterruptionOfMoreThanOneStep(t *testing.T) {
 		rangesOf(c.Unstored(afterHours(3))))
 }
 
+func TestSkippedTimeIsAGapAlthoughMessagesArrive(t *testing.T) {
+	for _, restarts := range []bool{false, true} {
+		c := newCounter(collectors.Defaults())
+		c.send(start)
+		c.Interrupt()
+		c.SkipUntil(afterHours(3))
+		for i := 1; i <= 24; i++ {
+			c.send(start.Add(time.Duration(i) * 10 * time.Minute))
+			if restarts {
+				c.restart(t)
+				c.SkipUntil(afterHours(3))
+			}
+		}
+		files := c.Unstored(0)
+		first := afterHours(0)
+		assert.Equal(t, []Range{{first - 1, first}, {afterHours(3) - int64(10*time.Minute), afterHours(4)}}, rangesOf(files))
+		assert.Equal(t, []int64{1, 7}, totals(t, files, collectors.Events))
+		if !restarts {
+			assert.Equal(t, first, decoded(t, files[1]).UsersSince)
+		}
+	}
+}
+
+func TestSkippingOneStepLeavesNoGap(t *testing.T) {
+	c := newCounter(collectors.Defaults())
+	c.send(start)
+	c.Interrupt()
+	c.SkipUntil(start.Add(Resolution).UnixNano())
+	c.send(start.Add(time.Minute))
+	assert.Equal(t, []int64{2}, totals(t, c.Unstored(0), collectors.Events))
+}
+
 func TestDaysSaySinceWhenEventsAndUsersAreKnown(t *testing.T) {
 	c := newCounter(collectors.Defaults())
 	known := afterHours(15 - 7*24)

@@ -67,7 +67,7 @@ var productionTiming = defaultTiming
 var longTiming = timing{
 	request: time.Minute, cleanup: time.Minute, origin: time.Minute, outage: time.Minute, clusterStartup: time.Hour,
 	expiry: time.Hour, heartbeat: 20 * time.Second, inactive: time.Hour,
-	margin: 50 * time.Millisecond, round: pollInterval,
+	margin: 50 * time.Millisecond, round: pollInterval, survey: time.Hour,
 	settle: 30 * time.Second, // also determines the interval between retries
 }
 

@@ -40,8 +40,7 @@ func TestSubjectOfAnotherStreamIsLoggedOnceAndAddedWhenItIsFree(t *testing.T) {
 	}
 	require.Equal(t, 1, strings.Count(log.String(), "failed to add subjects"), log.String())
 	want := stream.Advice{Setting: stream.AdviceSubjects, Reason: "the stream stores chat, but the exporter reads chat desk; " +
-		`another stream already stores a missing subject, so correct --nats.subjects, or follow "Combine several streams" in ` +
-		"deploy/nats/README.md"}
+		"another stream already stores a missing subject, so correct --nats.subjects, or list both streams in --nats.stream"}
 	require.Contains(t, advice, want)
 
 	require.NoError(t, api(t, nc).DeleteStream(t.Context(), "DESK"))

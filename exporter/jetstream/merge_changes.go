@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -30,6 +31,7 @@ func (m *merger) verify(ctx context.Context, at stream.Position) (stream.Positio
 	newest := newestCounted(at)
 	hasNewFilter := m.hasOldFilter && slices.Equal(at.Subjects, m.opts.Subjects)
 	cursor := &stream.Cursor{First: known.First, Limit: known.Limit, GapUntil: known.GapUntil, IdleUntil: known.IdleUntil}
+	var added []string
 	for _, in := range m.inputs {
 		in.subjects = at.Subjects
 		in.readUntil = max(in.readUntil, newest, known.IdleUntil)
@@ -37,6 +39,7 @@ func (m *merger) verify(ctx context.Context, at stream.Position) (stream.Positio
 			err = in.surveyFrom(ctx, *part)
 		} else {
 			err = in.surveyAfter(ctx, newest)
+			added = append(added, in.opts.Stream)
 		}
 		var change *stream.Mismatch
 		if errors.As(err, &change) {
@@ -52,6 +55,9 @@ func (m *merger) verify(ctx context.Context, at stream.Position) (stream.Positio
 			return at, in.blame(err)
 		}
 		cursor.Parts = append(cursor.Parts, in.received)
+	}
+	if len(added) > 0 && len(added) < len(m.inputs) { // If all are new, they replace a stream that combined them.
+		cursor.Limit = stream.HistoryLimit{Stream: strings.Join(added, ","), Since: newest, WasAdded: true}
 	}
 	if mismatch != nil || hasNewFilter {
 		at.Cursor = cursor
@@ -139,6 +145,7 @@ func leaveList(at stream.Position, name string) *stream.Mismatch {
 	}
 	resume := part.Position(at.Subjects)
 	resume.Count = at.Count
-	resume.Cursor = at.Cursor // Until the next message, newestCounted needs it for a return to the list.
+	// The other streams may have had newer messages, which a return to the list must not count again.
+	resume.Cursor = &stream.Cursor{Parts: []stream.Part{{After: newestCounted(at)}}}
 	return &stream.Mismatch{Field: stream.FieldStreams, Want: at.Stream, Have: name, Resume: &resume}
 }

@@ -77,7 +77,8 @@ func (in *input) survey(ctx context.Context) error {
 	return nil
 }
 
-// lastToRead returns the sequence number of the last stored message that matches the filter. It may return 0 if that has been received.
+// lastToRead returns the sequence number of the last stored message that matches the filter. If that message has been
+// received, it may return any number up to the received position.
 func (in *input) lastToRead(ctx context.Context, leader *leaderInfo, filter []string) (end uint64, err error) {
 	state := &leader.State
 	switch {
@@ -88,16 +89,39 @@ func (in *input) lastToRead(ctx context.Context, leader *leaderInfo, filter []st
 	case len(filter) == 0:
 		filter = []string{">"}
 	}
+	isCertain := true
 	for _, subject := range filter {
 		last, err := in.LastOn(ctx, subject)
 		if err != nil {
 			return 0, fmt.Errorf("failed to find the last message on %s: %w", subject, err)
 		}
-		if last != nil {
-			end = max(end, last.Seq)
+		if last == nil { // NATS can also give this answer if only the very last message has been deleted.
+			isCertain = false
+			continue
+		}
+		end = max(end, last.Seq)
+	}
+	if isCertain {
+		return end, nil
+	}
+	return in.searchLast(ctx, max(end, in.received.Seq), state.LastSeq)
+}
+
+// searchLast finds the last message to read between two sequence numbers by bisection. It returns low if no such message follows low.
+func (in *input) searchLast(ctx context.Context, low, high uint64) (uint64, error) {
+	at := in.received.Position(in.subjects)
+	for at.Seq = low; low < high; at.Seq = low + (high-low)/2 {
+		next, _, err := in.Peek(ctx, at)
+		switch {
+		case err != nil:
+			return 0, err
+		case next == nil:
+			high = at.Seq
+		default:
+			low = next.Seq
 		}
 	}
-	return end, nil
+	return low, nil
 }
 
 // isFiltered reports whether gaps in the sequence numbers are normal.

@@ -40,7 +40,7 @@ func (m *merger) refill(ctx context.Context, hasWaited bool) error {
 	oldest := m.oldest()
 	for _, in := range m.inputs {
 		holdsBack := hasWaited && oldest >= 0 && m.mayPrecede(in, m.inputs[oldest].queue[0].Time)
-		if holdsBack || time.Since(in.surveyed) > m.timing.expiry {
+		if holdsBack || time.Since(in.surveyed) > m.timing.survey {
 			hasNews = true
 			if err := m.resurvey(ctx, in); err != nil {
 				return in.blame(err)

@@ -52,9 +52,9 @@ func (s *Source) SeqBefore(ctx context.Context, t time.Time) (uint64, error) {
 		return verified.State.LastSeq, nil
 	}
 	// A subject filter makes the server scan the stream to count the pending messages. Only a list sets it, because there the daemon
-	// seeks too, and its NATS user may be limited to those subjects.
+	// seeks too, and its NATS user may be limited to that subject. With several subjects, NATS can skip too far.
 	cfg := jetstream.ConsumerConfig{DeliverPolicy: jetstream.DeliverByStartTimePolicy, OptStartTime: &t}
-	if s.opts.isListed {
+	if s.opts.isListed && len(verified.consumerFilter) == 1 {
 		cfg.FilterSubjects = verified.consumerFilter
 	}
 	info, err := s.probe(ctx, verified, cfg)

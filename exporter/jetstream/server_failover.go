@@ -34,7 +34,7 @@ func (o *outage) record(err error, limit time.Duration) error {
 	var mismatch *stream.Mismatch
 	switch {
 	case err == nil, errors.As(err, &mismatch), errors.Is(err, stream.ErrNoStream), errors.Is(err, ErrNotConnected),
-		errors.Is(err, nats.ErrConnectionClosed), errors.Is(err, context.Canceled):
+		errors.Is(err, nats.ErrConnectionClosed), errors.Is(err, context.Canceled), errors.Is(err, errNotListable):
 		o.since = time.Time{}
 	case o.since.IsZero(), o.receivedAtStart != o.received.Load():
 		o.since = time.Now()

@@ -121,19 +121,22 @@ func (f *follower) Open(ctx context.Context, at stream.Position) (stream.Info, e
 	return f.Source.Open(ctx, at)
 }
 
+var errNotListable = errors.New("a list in --nats.stream cannot include")
+
 // checkListed returns an error unless the stream can be merged with others. A copy would duplicate the messages of its origin, and
 // receives them too late for their stored times.
 func checkListed(c *jetstream.StreamConfig) error {
 	const recipe = `"Combine several streams" in deploy/nats/README.md`
 	switch {
 	case c.Mirror != nil:
-		return fmt.Errorf("a list in --nats.stream cannot include a mirror; list its origin %s instead, or follow %s", c.Mirror.Name, recipe)
+		return fmt.Errorf("%w a mirror; list its origin %s instead, or follow %s", errNotListable, c.Mirror.Name, recipe)
 	case len(c.Sources) > 0:
-		return errors.New("a list in --nats.stream cannot include a stream with sources; list its origins instead, or add the other " +
-			"streams to its sources and read only this stream")
+		return fmt.Errorf("%w a stream with sources; list its origins instead, or add the other streams to its sources and read only "+
+			"this stream", errNotListable)
 	case c.Retention == jetstream.InterestPolicy:
-		return fmt.Errorf("%w: a list in --nats.stream needs limits retention, but the stream has interest retention; follow %s instead",
-			ErrRetention, recipe)
+		return fmt.Errorf("%w a stream with interest retention; follow %s instead", errNotListable, recipe)
+	case c.Retention == jetstream.WorkQueuePolicy:
+		return fmt.Errorf("%w a work queue; use the bridge in %s instead", errNotListable, stream.BridgeGuide)
 	}
 	return nil
 }

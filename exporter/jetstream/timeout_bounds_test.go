@@ -41,6 +41,7 @@ func TestTimeoutsAreWithinBounds(t *testing.T) {
 		{quorumSilence, 10 * second, "a partitioned server is trusted for this long"},
 		{10 * second, originSilence, "origins send heartbeats every few seconds"},
 		{originSilence, minute, "a lagging mirror causes stale metrics"},
+		{d.margin + 2*d.round, 10 * second, "a list delays a message by at most 10 s"},
 		{d.origin, 2 * second, "many origins may be queried in turn"},
 	} {
 		require.Less(t, c.short, c.long, c.why)
@@ -52,6 +53,7 @@ func TestDefaultTiming(t *testing.T) {
 	const s = time.Second
 	require.Equal(t, timing{
 		request: 5 * s, cleanup: 2 * s, origin: s, expiry: 10 * s, heartbeat: 2 * s, inactive: 30 * s, settle: 4 * s, outage: 5 * s, clusterStartup: 30 * s,
+		margin: 5 * s, round: s, survey: 10 * s,
 	}, productionTiming)
 	require.Equal(t, 4500*time.Millisecond, productionTiming.silence())
 	require.Equal(t, 250*time.Millisecond, productionTiming.poll())

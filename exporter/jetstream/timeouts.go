@@ -18,6 +18,7 @@ type timing struct {
 	outage         time.Duration // how long a server may fail requests before the client switches to another server
 	clusterStartup time.Duration // how long to wait for cluster servers that start at the same time as the exporter
 	margin         time.Duration // how long a list waits for messages with earlier stored times
+	survey         time.Duration // how often a list verifies each stream
 	round          time.Duration // interval at which a waiting list fetches messages and asks the leaders
 }
 
@@ -25,7 +26,7 @@ var defaultTiming = timing{
 	request: requestTimeout, expiry: 10 * time.Second, heartbeat: 2 * time.Second, settle: 4 * time.Second, outage: 5 * time.Second,
 	clusterStartup: 30 * time.Second, cleanup: 2 * time.Second, origin: time.Second, inactive: 30 * time.Second,
 	margin: quorumSilence, // a leader that has lost its replicas is trusted for that long
-	round:  time.Second,
+	round:  time.Second, survey: 10 * time.Second,
 }
 
 // silence returns how long the server may send nothing before the consumer is considered dead.

@@ -71,7 +71,7 @@ func (s *Source) verify(ctx context.Context, at stream.Position) (*verifiedStrea
 	case at.Seq == 0:
 	case at.Seq < info.State.FirstSeq:
 		v.gone = true
-	case at.Time == 0: // the position follows a message that has not been read
+	case at.Time == 0 && (s.opts.isListed || at.Cursor != nil): // a list can start after a message that it has not read
 	default:
 		v.gone, err = s.verifyAnchor(ctx, info, at)
 	}

@@ -7,7 +7,7 @@ import (
 
 const (
 	consumerName        = "consumer"
-	maxConsumerNameSize = 4096 // bytes; a list of streams has a name for each stream
+	maxConsumerNameSize = 256 // bytes
 )
 
 // Consumer returns the name last saved by SaveConsumer, or "" if it cannot be read. An unreadable

@@ -21,6 +21,7 @@ func encodeCursor(c *stream.Cursor) codec.Section {
 		w.Uint(c.First)
 		w.String(c.Limit.Stream)
 		w.Int(c.Limit.Since)
+		w.Bool(c.Limit.WasAdded)
 		w.Int(c.GapUntil)
 		w.Int(c.IdleUntil)
 		w.Uint(uint64(len(c.Parts)))
@@ -43,7 +44,10 @@ func decodeCursor(cp *engine.Checkpoint, sections []collectors.RawSection) error
 			continue
 		}
 		r := codec.NewReader(s.Data)
-		c := &stream.Cursor{First: r.Uint(), Limit: stream.HistoryLimit{Stream: r.String(), Since: r.Int()}, GapUntil: r.Int(), IdleUntil: r.Int()}
+		c := &stream.Cursor{First: r.Uint()}
+		c.Limit = stream.HistoryLimit{Stream: r.String(), Since: r.Int(), WasAdded: r.Bool()}
+		c.GapUntil = r.Int()
+		c.IdleUntil = r.Int()
 		for range r.Len(minPartSize) {
 			c.Parts = append(c.Parts, stream.Part{
 				Stream: r.String(), Created: time.Unix(r.Int(), r.Int()).UTC(), Seq: r.Uint(), Time: r.Int(), Joined: r.Uint(), After: r.Int(),

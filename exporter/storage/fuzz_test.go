@@ -64,7 +64,7 @@ func FuzzDecode(f *testing.F) {
 
 // FuzzStructure decodes files that have valid checksums but arbitrary contents.
 func FuzzStructure(f *testing.F) {
-	for _, c := range []*engine.Checkpoint{checkpoint(7, 300), {}} {
+	for _, c := range []*engine.Checkpoint{checkpoint(7, 300), listCheckpoint(), {}} {
 		header, data, table := storage.Parts(encode(f, c))
 		f.Add(header, data, table)
 	}

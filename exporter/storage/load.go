@@ -174,5 +174,6 @@ func decode(b []byte) (*engine.Checkpoint, error) {
 	if err := decodeCursor(c, c.Raw); err != nil {
 		return nil, err
 	}
+	c.Raw = slices.DeleteFunc(c.Raw, func(s collectors.RawSection) bool { return s.Name == cursorSection })
 	return c, nil
 }

@@ -64,10 +64,11 @@ func (c *Cursor) Clone() *Cursor {
 	return &clone
 }
 
-// HistoryLimit names the stream because of which the older messages of the other streams are not counted. It is zero if there is none.
+// HistoryLimit names the stream whose counted messages begin later than the other streams do. It is zero if there is none.
 type HistoryLimit struct {
-	Stream string
-	Since  int64 // when the history begins, in Unix nanoseconds
+	Stream   string
+	Since    int64 // in Unix nanoseconds
+	WasAdded bool  // whether the stream was added to the list, so that the other streams' older messages have been counted
 }
 
 // HistoryWarnings returns a warning if a stream limits the history to less than the time since from. The Cursor may be nil.
@@ -79,8 +80,13 @@ func (c *Cursor) HistoryWarnings(from time.Time, zone *time.Location) []string {
 	if !from.Before(since) {
 		return nil
 	}
-	return []string{fmt.Sprintf("The history begins on %s, because stream %s lacks the time before. The older messages of the other "+
-		"streams are not counted.", since.In(zone).Format("2006-01-02 15:04 MST"), c.Limit.Stream)}
+	when := since.In(zone).Format("2006-01-02 15:04 MST")
+	if c.Limit.WasAdded {
+		return []string{fmt.Sprintf("The messages of stream %s are counted only since %s, because it was added later. KPIs that depend on "+
+			"them, such as missed handovers, are wrong for the time before.", c.Limit.Stream, when)}
+	}
+	return []string{fmt.Sprintf("The history begins on %s, because stream %s does not reach back further. The older messages of the other "+
+		"streams are not counted.", when, c.Limit.Stream)}
 }
 
 // SplitList returns the sorted names in a list of streams.

@@ -44,7 +44,7 @@ func (c *checker) checkFile(ctx context.Context, file *inputfile.File, stderr io
 	}
 }
 
-// explainMissingMessages returns the exporter's warnings about subjects that no stream stores, and about the clocks and the history of a list.
+// explainMissingMessages returns the warnings about subjects that no stream stores, and about the clocks and the history of a list.
 func explainMissingMessages(ctx context.Context, nc *nats.Conn, o jetstream.Options, zone *time.Location) (warnings []string) {
 	o.Report = func(r jetstream.Report) {
 		for _, advice := range r.Advice {

@@ -1,0 +1,189 @@
+package jetstream
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
+)
+
+func TestMessagesDeletedUnreadAreLostAndTheirStreamIsLogged(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		deleted []uint64
+		want    string
+	}{
+		"first":  {[]uint64{1, 2, 3}, "a=2 b=3 lost=2"},
+		"middle": {[]uint64{3}, "a=2 b=4 lost=1"},
+		"last":   {[]uint64{4, 5}, "a=2 b=3 lost=2"},
+		"all":    {[]uint64{1, 2, 3, 4, 5}, "a=2 b=1 lost=4"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			tm := newTeam(t, "A", "B")
+			tm.send("a.x", "b.x")
+			tm.count("A,B", "a=1 b=1 lost=0")
+			tm.send("b.x", "b.x", "a.x", "b.x", "b.x")
+			for _, seq := range c.deleted {
+				require.NoError(t, tm.stream("B").DeleteMsg(t.Context(), seq))
+			}
+			exporter := tm.start("A,B", surveyOften)
+			exporter.waitCounts(c.want)
+			require.Contains(t, exporter.log.String(), `msg="skipping messages deleted before they were read" stream=B`)
+			exporter.stop()
+			tm.send("a.x")
+			tm.count("A,B", "a=3"+c.want[3:])
+		})
+	}
+}
+
+func TestMessagesDeletedBeforeTheFirstStartAreNotLost(t *testing.T) {
+	t.Parallel()
+	tm := newTeam(t, "A", "B")
+	tm.send("a.x", "b.x", "b.x", "b.x", "b.x")
+	require.NoError(t, tm.stream("B").DeleteMsg(t.Context(), 2))
+	require.NoError(t, tm.stream("B").DeleteMsg(t.Context(), 4))
+	c := tm.start("A,B", surveyOften)
+	c.waitCounts("a=1 b=2 lost=0")
+	tm.send("b.x")
+	c.waitCounts("a=1 b=3 lost=0")
+}
+
+func TestFilterHidesLossesOnlyInItsOwnStream(t *testing.T) {
+	t.Parallel()
+	tm := newTeam(t, "A")
+	tm.create("B", func(c *jetstream.StreamConfig) { c.MaxMsgsPerSubject = 2 })
+	tm.subjects = []string{"a.>", "b.x"}
+	tm.send("a.x", "b.x")
+	tm.count("A,B", "a=1 b=1 lost=0")
+	tm.send("b.y", "b.y", "b.y", "a.x", "a.x", "b.x", "b.y", "b.y", "b.y")
+	require.NoError(t, tm.stream("A").DeleteMsg(t.Context(), 2))
+	c := tm.start("A,B")
+	c.waitCounts("a=2 b=2 lost=1")
+	require.Equal(t, []stream.Advice{{Stream: "B", Setting: "max_msgs_per_subject"}}, c.problems())
+}
+
+func TestFilteredStreamThatOvertakesTheExporterIsAPossibleLoss(t *testing.T) {
+	t.Parallel()
+	tm := newTeam(t, "A", "B")
+	tm.subjects = []string{"a.>", "b.x"}
+	tm.send("a.x", "b.x")
+	tm.count("A,B", "a=1 b=1 lost=0")
+	tm.send("b.x", "b.y")
+	require.NoError(t, tm.stream("B").Purge(t.Context(), jetstream.WithPurgeKeep(1)))
+	c := tm.start("A,B")
+	c.waitCounts("a=1 b=1 lost=0")
+	require.Equal(t, []stream.Advice{{Stream: "B", Setting: "subject_filter"}}, c.problems())
+}
+
+func TestExcludedMessagesOfAQuietTimeAreNoPossibleLossAfterARestart(t *testing.T) {
+	t.Parallel()
+	tm := newTeam(t, "A", "B")
+	tm.subjects = []string{"a.>", "b.x"}
+	tm.send("a.x", "b.x")
+	c := tm.start("A,B", surveyOften)
+	c.waitCounts("a=1 b=1 lost=0")
+	tm.send("b.y", "b.y")
+	sent := time.Now().UnixNano()
+	c.waitFor("the position covers the quiet time", func() bool { return c.Position().Cursor.IdleUntil > sent })
+	c.stop()
+	require.NoError(t, tm.stream("B").Purge(t.Context(), jetstream.WithPurgeKeep(1)))
+	c = tm.start("A,B")
+	c.waitCounts("a=1 b=1 lost=0")
+	require.Empty(t, c.problems())
+}
+
+func TestSubjectsThatMatchNothingAreReported(t *testing.T) {
+	t.Parallel()
+	tm := newTeam(t, "A", "B")
+	tm.subjects = []string{"a.>", "bb.>"}
+	tm.send("a.x", "b.x")
+	c := tm.start("A,B")
+	c.waitCounts("a=1 lost=0")
+	require.Equal(t, []stream.Advice{{Stream: "B", Setting: "subjects"}, {Setting: "subjects"}}, c.problems())
+	require.Equal(t, "no events can arrive on bb.> because the streams store only a.> b.>; correct --nats.subjects or --nats.stream",
+		c.Status().Advice[1].Reason)
+}
+
+func TestHistoryStartKeepsTheMessagesOfEveryFilteredSubject(t *testing.T) {
+	t.Parallel()
+	tm := newTeam(t, "A")
+	tm.subjects = []string{"a.x", "a.y", "b.x"}
+	tm.send("a.x")
+	tm.create("B")
+	tm.send("a.x", "a.y", "a.z")
+	tm.count("A,B", "a=2 lost=0")
+}
+
+func TestFilterFollowsAStreamsNewSubjects(t *testing.T) {
+	t.Parallel()
+	tm := newTeam(t, "A", "B")
+	tm.subjects = []string{"a.>", "b.x", "c.x"}
+	tm.send("a.x")
+	c := tm.start("A,B", surveyOften)
+	c.waitCounts("a=1 lost=0")
+	_, err := tm.js.UpdateStream(t.Context(), jetstream.StreamConfig{Name: "B", Subjects: []string{"b.>", "c.>"}})
+	require.NoError(t, err)
+	tm.send("c.x", "b.x")
+	c.waitCounts("a=1 b=1 c=1 lost=0")
+}
+
+func TestDeletedConsumerIsReplacedWithoutInterruption(t *testing.T) {
+	t.Parallel()
+	tm := newTeam(t, "A", "B")
+	tm.send("a.x", "b.x")
+	c := tm.start("A,B")
+	c.waitCounts("a=1 b=1 lost=0")
+	for name := range tm.stream("B").ConsumerNames(t.Context()).Name() {
+		require.NoError(t, tm.js.DeleteConsumer(t.Context(), "B", name))
+	}
+	tm.send("b.x", "a.x")
+	c.waitCounts("a=2 b=2 lost=0")
+	require.NotContains(t, c.log.String(), "stopped following")
+}
+
+func TestMessageFromTheFutureStopsCountingUntilItIsDeleted(t *testing.T) {
+	t.Parallel()
+	server := natstest.Embedded(t)
+	now := time.Now()
+	for name, offsets := range map[string][]time.Duration{"a": {-time.Hour}, "b": {-time.Hour, time.Hour}} {
+		var messages []embedded.Message
+		for _, offset := range offsets {
+			messages = append(messages, embedded.Message{Subject: name + ".x", Stored: now.Add(offset), Data: []byte("{}")})
+		}
+		require.NoError(t, server.Restore(t.Context(), jetstream.StreamConfig{Name: name, Subjects: []string{name + ".>"}}, slices.Values(messages)))
+	}
+	tm := teamAt(t, dial(t, Config{Embedded: server}))
+	tm.send("b.x", "a.x")
+	c := tm.start("a,b")
+	c.waitNotReady("stream b: message 2 has the future stored time")
+	c.waitNotReady("nats stream rmm b 2")
+	require.Equal(t, []stream.Advice{{Stream: "b", Setting: "waiting"}}, c.problems())
+	require.NotEqual(t, engine.PhaseLive, c.Status().Phase)
+
+	require.NoError(t, tm.stream("b").DeleteMsg(t.Context(), 2))
+	c.waitCounts("a=2 b=2 lost=0")
+	require.Empty(t, c.problems())
+}
+
+func TestNextProcessDeletesTheConsumersOfAList(t *testing.T) {
+	t.Parallel()
+	tm := newTeam(t, "A", "B")
+	saved := ""
+	for range 2 {
+		o := Options{Stream: "A,B", Foreign: true, StaleConsumer: saved, OnCreateConsumer: func(names string) { saved = names }}
+		r, err := NewReader(t.Context(), tm.nc, o)
+		require.NoError(t, err)
+		require.NoError(t, errorOf(r.Open(t.Context(), stream.Position{})))
+	}
+	require.Eventually(t, func() bool {
+		return tm.stream("A").CachedInfo().State.Consumers == 1 && tm.stream("B").CachedInfo().State.Consumers == 1
+	}, testTimeout, pollInterval)
+}
