@@ -4,6 +4,8 @@
 #   export BOT_NATS_URL=nats://host.docker.internal:4222 BOT_NATS_STREAM=SUPPORT BOT_MAPPING_FILE="$PWD/support.jq"
 #   docker compose -f deploy/compose.mapping.yaml up --build --detach
 #
+# To read several streams, separate them with commas, as in BOT_NATS_STREAM=ASSISTANT,DESK,SURVEY.
+#
 # The name host.docker.internal refers to this machine, because localhost would be the container. On Linux, the NATS server must
 # listen on more than the loopback address. The mapping file needs an absolute path, and must be readable by all users.
 #

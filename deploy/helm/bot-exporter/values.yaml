@@ -33,8 +33,8 @@ nats:
   # -- URLs of the NATS servers. Use tls:// to require TLS. By default, the exporter sends a password or token only over
   # TLS.
   urls: ["nats://nats:4222"]
-  # -- Name of the JetStream stream to read. With partitions, this is the prefix of the stream names, as in
-  # BOT_EVENTS_0.
+  # -- Name of the JetStream stream to read. With a mapping, this can be a list, such as [ASSISTANT, DESK], whose streams
+  # are never created. With partitions, this is the prefix of the stream names, as in BOT_EVENTS_0.
   stream: BOT_EVENTS
   # -- Subjects that are reserved for the exporter's events. Do not list subjects that your bots already use, because a
   # stream answers requests before the bots do. To read such subjects, also set mapping. With a mapping, the chart

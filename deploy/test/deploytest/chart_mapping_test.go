@@ -3,6 +3,7 @@ package deploytest
 import (
 	"fmt"
 	"path"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -72,9 +73,32 @@ func TestChartPodCountsWithAMapping(t *testing.T) {
 		bots.createStream()
 		run(t, bots, `stream: SUPPORT`)
 	})
+	t.Run("list of streams", func(t *testing.T) {
+		testutil.Slow(t)
+		bots := startSupportBots(t)
+		bots.createTwoStreams()
+		run(t, bots, `stream: [SUPPORT, DESK], subjects: ["support.>", "desk.>"]`)
+	})
 	t.Run("core NATS", func(t *testing.T) {
 		run(t, startSupportBots(t), `stream: SUPPORT, subjects: ["support.>"]`)
 	})
+}
+
+func TestChartReadsAListOfStreamsWithoutCreatingIt(t *testing.T) {
+	documented := regexp.MustCompile(`--set '(nats\.stream=.*?)'`).FindStringSubmatch(read(t, chart+"/README.md"))
+	require.NotNil(t, documented, "the chart's README must show how to set a list")
+	for name, setting := range map[string]string{
+		"as documented":      documented[1],
+		"string with commas": `nats.stream=ASSISTANT\,DESK\,SURVEY`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			objects, notes := renderWithNotes(t, `{mapping: ., nats: {subjects: ["support.>"]}}`, "--set="+setting)
+			exporter := container(t, objects)
+			assert.Contains(t, list(exporter["env"]), manifest{"name": "BOT_EXPORTER_NATS_STREAM", "value": "ASSISTANT,DESK,SURVEY"})
+			assert.NotContains(t, arguments(t, exporter), "--nats.create-stream")
+			assert.Contains(t, notes, " to read ASSISTANT,DESK,SURVEY from ")
+		})
+	}
 }
 
 func TestChartCanFilterAStreamWithoutCreatingIt(t *testing.T) {

@@ -149,6 +149,8 @@ var rejectedValues = map[string]string{
 	`{mapping: ., partitions: 4}`:                                                      `invalid partitions: 4 cannot be combined with mapping; set partitions to 0`,
 	`{mapping: ., receiver: {enabled: true, existingSecret: a}}`:                       `invalid receiver.enabled: the receiver cannot be combined with mapping`,
 	`{mapping: ., extraArgs: [--mapping.file=/a.jq]}`:                                  `invalid extraArgs: the chart already sets --mapping.file; remove the flag`,
+	`nats: {stream: [A, B]}`:                                                           `invalid nats.stream: the list ["A","B"] requires a mapping`,
+	`{mapping: ., nats: {stream: [A, b.c]}}`:                                           `at '/nats/stream/1': 'b.c' does not match pattern`,
 	`mapping: {type: chat.started}`:                                                    `at '/mapping': got object, want string`,
 	`enabled: false`:                                                                   `enabled is false, which works only if the chart is a dependency with the condition bot-exporter.enabled`,
 	`resources: {limits: {memory: 1 GB}}`:                                              `at '/resources/limits/memory': '1 GB' does not match pattern`,

@@ -72,6 +72,12 @@ func TestComposeServiceCountsWithAMapping(t *testing.T) {
 		bots.createStream()
 		run(t, bots, "BOT_NATS_STREAM=SUPPORT")
 	})
+	t.Run("list of streams", func(t *testing.T) {
+		testutil.Slow(t)
+		bots := startSupportBots(t)
+		bots.createTwoStreams()
+		run(t, bots, "BOT_NATS_STREAM=SUPPORT,DESK")
+	})
 	t.Run("filter and time zone", func(t *testing.T) {
 		bots := startSupportBots(t)
 		bots.createStream()

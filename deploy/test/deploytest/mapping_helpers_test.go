@@ -42,9 +42,21 @@ func startSupportBots(t *testing.T) supportBots {
 // createStream creates the stream SUPPORT, as a team that already uses JetStream has done.
 func (b supportBots) createStream() {
 	b.t.Helper()
+	b.addStream("SUPPORT", "support.>")
+}
+
+// createTwoStreams creates the streams SUPPORT and DESK. The bots publish only to SUPPORT.
+func (b supportBots) createTwoStreams() {
+	b.t.Helper()
+	b.createStream()
+	b.addStream("DESK", "desk.>")
+}
+
+func (b supportBots) addStream(name, subject string) {
+	b.t.Helper()
 	js, err := jetstream.New(b.conn)
 	require.NoError(b.t, err)
-	_, err = js.CreateStream(b.t.Context(), jetstream.StreamConfig{Name: "SUPPORT", Subjects: []string{"support.>"}})
+	_, err = js.CreateStream(b.t.Context(), jetstream.StreamConfig{Name: name, Subjects: []string{subject}})
 	require.NoError(b.t, err)
 }
 

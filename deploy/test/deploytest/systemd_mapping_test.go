@@ -10,7 +10,7 @@ import (
 )
 
 // A service that has already run with the package's defaults must count a team's own stream after the steps in the installation
-// guide. The weekly report, a reload, a backup and a changed mapping must then work too.
+// guide. The weekly report, a reload, a backup, a changed mapping and a list of streams must then work too.
 func TestSystemdServiceCountsWithAMapping(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)
@@ -32,6 +32,7 @@ func TestSystemdServiceCountsWithAMapping(t *testing.T) {
 	m.Until("the stream exists", func() bool {
 		return m.command("nats", "stream", "add", "SUPPORT", "--subjects=support.>", "--defaults").Run() == nil
 	})
+	m.run("nats", "stream", "add", "DESK", "--subjects=desk.>", "--defaults")
 	m.run("nats", "publish", "--jetstream", supportSubject, supportPayload)
 	for _, block := range section(t, installGuide, "Use a mapping with systemd") {
 		m.paste(block)
@@ -61,6 +62,16 @@ ExecStart=/usr/bin/bot-exporter report --from=yesterday --to=today --format=csv 
 `)
 	m.paste("systemctl daemon-reload; systemctl start bot-exporter-report || { journalctl --unit=bot-exporter-report; exit 1; }")
 	assert.Contains(t, m.run("cat", "/var/lib/bot-exporter-report/week.csv"), "shop,app,")
+
+	m.paste("echo BOT_EXPORTER_NATS_STREAM=SUPPORT,DESK >> /etc/bot-exporter/bot-exporter.env; systemctl restart bot-exporter")
+	m.run("nats", "publish", "--jetstream", "desk.bank.turn", supportPayload)
+	m.Until("the exporter has counted the message of the added stream", func() bool {
+		page, _ := m.command("curl", "--silent", "http://127.0.0.1:9850/metrics").Output()
+		return proctest.Value(string(page), "bot_messages_total", `bot="bank"`, `sender="user"`) == 1
+	})
+	m.checkUserMessages(1)
+	m.run("systemctl", "start", "bot-exporter-report")
+	assert.Contains(t, m.run("cat", "/var/lib/bot-exporter-report/week.csv"), "bank,app,")
 }
 
 // The comments in the environment file must show the same settings as the installation guide.

@@ -23,8 +23,11 @@ because the exporter rejects most repeated flags. */}}
 - --partition=auto/{{ . }}
 - {{ printf "--nats.partition-prefix=%s" $v.nats.partitionPrefix | quote }}
 {{- end }}
-{{- /* With a mapping, the exporter can create a stream only if it is given the subjects. */}}
-{{- if and $v.nats.createStream (or (not $v.mapping) (include "bot-exporter.subjects" .)) }}
+{{- /* With a mapping, the exporter can create a stream only if it is given the subjects. If it starts before the streams of a list
+exist, it would create one stream with the whole list as its name. */}}
+{{- $isList := join "," $v.nats.stream | contains "," }}
+{{- $canCreateForMapping := and (include "bot-exporter.subjects" .) (not $isList) }}
+{{- if and $v.nats.createStream (or (not $v.mapping) $canCreateForMapping) }}
 - --nats.create-stream
 - --nats.create-replicas={{ $v.nats.createReplicas }}
 {{- end }}
@@ -70,7 +73,7 @@ stream. A template cannot tell whether the user has set a value to its default. 
 {{- with .urls }}
 - {{ join "," . | printf "--nats.url=%s" | quote }}
 {{- end }}
-- {{ printf "--nats.stream=%s" .stream | quote }}
+- {{ join "," .stream | printf "--nats.stream=%s" | quote }}
 {{- with include "bot-exporter.subjects" $ }}
 - {{ printf "--nats.subjects=%s" . | quote }}
 {{- end }}

@@ -8,6 +8,9 @@
 {{- if and $v.mapping ($v.receiver).enabled }}
 {{- fail "invalid receiver.enabled: the receiver cannot be combined with mapping, because it would publish its events to your stream; disable it, and install a second Helm release with its own stream for the receiver" }}
 {{- end }}
+{{- if and (kindIs "slice" $v.nats.stream) (not $v.mapping) }}
+{{- fail (printf "invalid nats.stream: the list %s requires a mapping; set mapping, or name one stream" (toJson $v.nats.stream)) }}
+{{- end }}
 {{- $volumes := include "bot-exporter.volumes" . | fromYaml }}
 apiVersion: apps/v1
 kind: StatefulSet
