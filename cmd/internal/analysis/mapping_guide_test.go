@@ -52,7 +52,7 @@ func TestREADMEMappingKeepsTheTopicAndEndsTheChat(t *testing.T) {
 {"event": "joined", "session": 1, "ts": 1798704060}
 {"event": "question", "session": 1, "ts": 1798704090, "intent": "thanks"}
 {"event": "solved", "session": 1, "ts": 1798704100}`
-	program := regexp.MustCompile("(?s)```jq\n(.*?)```").FindStringSubmatch(testutil.ReadText(t, "../../../README.md"))[1]
+	program := regexp.MustCompile(`(?s)<<'END'\n(.*?)END`).FindStringSubmatch(testutil.ReadText(t, "../../../README.md"))[1]
 	output := replayMapped(t, program, messages)
 	assert.Contains(t, output, `bot_topic_handovers_total{bot="shop",channel="web",topic="refund"} 1`+"\n")
 	assert.Contains(t, output, `bot_topic_chats_total{bot="shop",channel="web",outcome="escalated",topic="refund"} 1`+"\n")

@@ -21,21 +21,22 @@ import (
 
 // readmeBlocks holds the README's shell blocks.
 type readmeBlocks struct {
-	demo, startEmbedded, sendEvent, startOnNATS, copyRules, copyDashboards, startReceiver string
+	demo, countOwnJSON, startEmbedded, sendEvent, startOnNATS, copyRules, copyDashboards, startReceiver string
 }
 
 func readREADMEBlocks(t *testing.T) readmeBlocks {
 	t.Helper()
 	blocks := shellBlocks(t, "README.md")
-	require.Len(t, blocks, 7, "a test must run every shell block of the README")
+	require.Len(t, blocks, 8, "a test must run every shell block of the README")
 	return readmeBlocks{
 		demo:           blocks[0],
-		startEmbedded:  inOwnTerminal(blocks[1]),
-		sendEvent:      blocks[2],
-		startOnNATS:    inOwnTerminal(blocks[3]),
-		copyRules:      strings.ReplaceAll(blocks[4], " /etc/", " etc/"),
-		copyDashboards: fillPlaceholders(blocks[5]),
-		startReceiver:  inOwnTerminal(blocks[6]),
+		countOwnJSON:   inOwnTerminal(blocks[1]),
+		startEmbedded:  inOwnTerminal(blocks[2]),
+		sendEvent:      blocks[3],
+		startOnNATS:    inOwnTerminal(blocks[4]),
+		copyRules:      strings.ReplaceAll(blocks[5], " /etc/", " etc/"),
+		copyDashboards: fillPlaceholders(blocks[6]),
+		startReceiver:  inOwnTerminal(blocks[7]),
 	}
 }
 
@@ -231,14 +232,17 @@ grep '"title": "Bot overview"' ."$(sed -n 's/^ *path: //p' etc/grafana/provision
 
 func TestREADMECountsOwnJSON(t *testing.T) {
 	t.Parallel()
-	script := readerClone(t) + readerServers(t) + `export PATH="$PWD/bin:$PATH"
-nats stream add SUPPORT --subjects='support.>' --defaults
-nats pub support.bot '{"event": "opened", "session": 1, "bot": "shop", "channel": "web", "customer": 2}'
-for event in answer escalated joined solved survey question; do nats pub support.bot '{"session": 1, "event": "'$event'"}'; done
-cat > support.jq <<'END'
-` + inREADME(t, "(?s)```jq\n(.*?)```")[0] + "END\n"
-	script += "bot-exporter --nats.stream=SUPPORT --mapping.file=support.jq &\n"
-	out := pasted(t, script+awaitUserMessage+printStatusPage)
+	script := readerClone(t) + readerServers(t) + `for stream in ASSISTANT DESK SURVEY; do nats stream add $stream --subjects=$stream --defaults; done
+publish() { nats pub --jetstream $1 '{"session": 1, "event": "'$2'"}'; }
+nats pub --jetstream ASSISTANT '{"event": "opened", "session": 1, "bot": "shop", "channel": "web", "customer": 2}'
+publish ASSISTANT answer
+publish ASSISTANT escalated
+publish DESK joined
+publish DESK solved
+publish SURVEY survey
+publish ASSISTANT question
+`
+	out := pasted(t, script+readREADMEBlocks(t).countOwnJSON+awaitUserMessage+printStatusPage)
 	assert.Contains(t, withoutTags(out), "Events counted 6 ")
 	assert.NotContains(t, out, `id="problems"`)
 }
