@@ -224,9 +224,12 @@ func printCheckpoint(w io.Writer, info storage.Info) {
 	if h.Seq > 0 {
 		stored = ", stored " + time.Unix(0, h.Time).UTC().Format(time.RFC3339Nano)
 	}
-	fmt.Fprintf(w, "%s\n  size       %d bytes, format %d\n  stream     %s, created %s, epoch %d\n  sequence   %d%s\n  key id     %s\n",
-		info.Path, info.Size, info.Version, strings.Map(metric.Printable, h.Stream), h.Created.Format(time.RFC3339Nano), h.Epoch, h.Seq, stored,
-		h.KeyID)
+	origin := "created " + h.Created.Format(time.RFC3339Nano)
+	if h.IsMerged() {
+		origin = "merged"
+	}
+	fmt.Fprintf(w, "%s\n  size       %d bytes, format %d\n  stream     %s, %s, epoch %d\n  sequence   %d%s\n  key id     %s\n",
+		info.Path, info.Size, info.Version, strings.Map(metric.Printable, h.Stream), origin, h.Epoch, h.Seq, stored, h.KeyID)
 	for _, change := range config.ChangesOf(h.Fingerprint) {
 		fmt.Fprintf(w, "  settings   %s\n", strings.Map(metric.Printable, change))
 	}

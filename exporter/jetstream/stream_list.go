@@ -30,18 +30,24 @@ func NewReader(ctx context.Context, nc *nats.Conn, o Options) (Reader, error) {
 	return s.reader(ctx, o.Known)
 }
 
+// MayBeList reports whether o.Stream can be a list. An exporter's position, which may be zero, can show that it is a name with a comma.
+func (o *Options) MayBeList(known stream.Position) bool {
+	isKnownName := known.Stream == o.Stream && !known.IsMerged()
+	return o.HasMapping() && strings.Contains(o.Stream, ",") && !isKnownName
+}
+
 func (s *Source) reader(ctx context.Context, known stream.Position) (Reader, error) {
-	if !s.opts.HasMapping() {
+	if !s.opts.MayBeList(known) {
 		return s, nil
 	}
-	isList := known.IsMerged()
-	if !known.IsIn(s.opts.Stream) {
-		var err error
-		if isList, err = s.IsList(ctx, s.opts.Create != nil); err != nil {
-			return nil, err
-		}
+	if known.IsIn(s.opts.Stream) {
+		return newMerger(s)
 	}
-	if isList {
+	isList, err := s.IsList(ctx, s.opts.Create != nil)
+	switch {
+	case err != nil:
+		return nil, err
+	case isList:
 		return newMerger(s)
 	}
 	return s, nil

@@ -74,7 +74,9 @@ func (d *daemon) newSource(nc *nats.Conn, eng *engine.Engine, store *storage.Sto
 // manageStreamLimits applies the limits from the flags to an embedded stream, and watches its storage.
 func (d *daemon) manageStreamLimits(ctx context.Context, background *tasks, nc *nats.Conn, eng *engine.Engine) {
 	if d.broker == nil {
-		background.Go(func() { d.warnAboutIgnoredLimits(ctx, nc) })
+		if !d.source.MayBeList(eng.Position()) {
+			background.Go(func() { d.warnAboutIgnoredLimits(ctx, nc) })
+		}
 		return
 	}
 	background.Go(func() { d.logStorageProblems(ctx, d.broker.Usage) })
