@@ -71,7 +71,7 @@ func (e *Engine) applyMessage(m *stream.Message, decoded *decodedMessage) {
 			counted = true
 		}
 	}
-	if !counted {
+	if !counted && !e.gate.isReplay(m) {
 		e.gate.countedNothing(e.position, m.Seq)
 	}
 	e.position.Applied = decoded.applied

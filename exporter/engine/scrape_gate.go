@@ -13,8 +13,9 @@ import (
 // No method blocks. Their parameter "at" is the position of the last applied message. Callers must hold the engine's mutex, except for
 // record and watermarkIn.
 type scrapeGate struct {
-	required   uint64 // the Position.Count that the engine must reach before it serves KPIs
-	scrapedSeq uint64 // sequence number of the watermark when the stream was opened
+	required    uint64 // the Position.Count that the engine must reach before it serves KPIs
+	scrapedSeq  uint64 // sequence number of the watermark when the stream was opened
+	scrapedTime int64  // stored time of the watermark if its sequence number has lost its meaning; otherwise 0
 
 	mu        sync.Mutex // guards the fields below; held while the watermark is being written
 	watermark stream.Position
@@ -79,6 +80,16 @@ func (g *scrapeGate) countedNothing(at stream.Position, seq uint64) {
 	if g.owed(at) > 0 && seq > g.scrapedSeq {
 		g.required++
 	}
+}
+
+// renumber is called before the engine continues with the same messages under other sequence numbers.
+func (g *scrapeGate) renumber(at stream.Position) {
+	g.scrapedTime = max(g.scrapedTime, g.watermarkIn(at).Time)
+}
+
+// isReplay reports whether a message precedes a scrape from before renumber.
+func (g *scrapeGate) isReplay(m *stream.Message) bool {
+	return g.scrapedTime != 0 && m.Time <= g.scrapedTime
 }
 
 // move keeps the number of owed messages when the engine continues from another position with the same counters.

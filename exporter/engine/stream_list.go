@@ -64,6 +64,7 @@ func (e *Engine) reconcileList(m *stream.Mismatch) error {
 
 // resumeAt continues with the same counts at a position whose sequence numbers are unrelated to the previous ones.
 func (e *Engine) resumeAt(at stream.Position) {
+	e.gate.renumber(e.position)
 	at.Epoch = e.position.Epoch + 1
 	e.applied = appliedHistory{}
 	if at.Time != 0 {

@@ -218,6 +218,19 @@ func TestCrashWithARecreatedStreamHidesKPIsUntilTheyHaveRecovered(t *testing.T) 
 	c.waitCounts("a=2 b=3 lost=0")
 }
 
+func TestChangeAfterACrashNeedsNoNewEventsForRejectedMessages(t *testing.T) {
+	t.Parallel()
+	tm := newTeam(t, "A", "B")
+	tm.send("a.x")
+	tm.count("A", "a=1 lost=0")
+	crash := tm.backUp()
+	store(t, tm.nc, "a.x", "not JSON")
+	tm.send("a.x")
+	tm.count("A", "a=2 lost=0")
+	crash()
+	tm.count("A,B", "a=2 lost=0")
+}
+
 func TestCrashWithDeletedMessagesBehindAFilterIsNoMismatch(t *testing.T) {
 	t.Parallel()
 	tm := newTeam(t, "A", "B")
