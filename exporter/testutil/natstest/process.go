@@ -17,7 +17,8 @@ import (
 // Process is a server in its own process. It keeps its address and storage across restarts.
 type Process struct {
 	*proctest.Process
-	Address string // host:port for clients
+	Address  string // host:port for clients
+	StoreDir string
 
 	t       testing.TB
 	command func() *exec.Cmd
@@ -35,8 +36,8 @@ func StartProcess(t testing.TB) *Process {
 	return p
 }
 
-// StartProcessCluster runs the test binary once for each server of a cluster. TestMain must call
-// [RunIfRequested].
+// StartProcessCluster starts a cluster whose servers are named n0, n1 and so on. It runs the program in the environment variable
+// NATS_SERVER or, if the variable is empty, the test binary. TestMain must call [RunIfRequested].
 func StartProcessCluster(t testing.TB, size int) (servers []*Process) {
 	t.Helper()
 	addresses := freeAddresses(t, 2*size)
@@ -45,11 +46,19 @@ func StartProcessCluster(t testing.TB, size int) (servers []*Process) {
 	for i := range size {
 		p := &Process{t: t, Address: addresses[i]}
 		file := p.configFile(fmt.Sprintf("server_name: n%d\ncluster {name: test, listen: %q, routes: [%s]}\n", i, peers[i], routes))
-		p.command = func() *exec.Cmd { return proctest.Self(configFileEnv + "=" + file) }
+		p.command = func() *exec.Cmd { return serverCommand(t, file) }
 		p.Start()
 		servers = append(servers, p)
 	}
 	return servers
+}
+
+func serverCommand(t testing.TB, configFile string) *exec.Cmd {
+	t.Helper()
+	if os.Getenv("NATS_SERVER") == "" {
+		return proctest.Self(configFileEnv + "=" + configFile)
+	}
+	return exec.Command(proctest.Tool(t, "NATS_SERVER"), "--config="+configFile)
 }
 
 // Start starts a server that has been stopped or killed, and waits until it accepts clients.
@@ -65,7 +74,8 @@ func (p *Process) URL() string { return "nats://" + p.Address }
 func (p *Process) configFile(more string) string {
 	p.t.Helper()
 	file := filepath.Join(p.t.TempDir(), "nats.conf")
-	text := fmt.Appendf(nil, "listen: %q\njetstream {store_dir: %q}\n%s", p.Address, p.t.TempDir(), more)
+	p.StoreDir = p.t.TempDir()
+	text := fmt.Appendf(nil, "listen: %q\njetstream {store_dir: %q}\n%s", p.Address, p.StoreDir, more)
 	require.NoError(p.t, os.WriteFile(file, text, 0o600))
 	return file
 }
