@@ -23,8 +23,9 @@ func (m *merger) report(ctx context.Context, err error) {
 	}
 	var failure *streamError
 	switch {
-	case !m.inputs[0].nc.IsConnected():
+	case errors.Is(err, ErrNotConnected):
 		m.waitingFor = stream.Advice{}
+	case !m.inputs[0].nc.IsConnected(): // An unreachable stream makes the client try another server, so keep the advice.
 	case errors.As(err, &failure):
 		// The reason omits the error, which is in the status and varies between attempts.
 		m.waitingFor = stream.Advice{Stream: failure.name, Setting: self.AdviceWaiting, Reason: "all counting waits for this stream"}
