@@ -58,8 +58,24 @@ func (e *Engine) reconcileList(m *stream.Mismatch) error {
 		e.switchSettings(e.cfg)
 		return nil
 	}
+	e.lost += rolledBack(e.position.Cursor, resume.Cursor)
 	e.resumeAt(*resume)
 	return nil
+}
+
+// rolledBack returns by how many messages the streams of a list have gone back between two cursors, which may be nil.
+func rolledBack(from, to *stream.Cursor) (n uint64) {
+	if from == nil || to == nil {
+		return 0
+	}
+	for _, was := range from.Parts {
+		for _, now := range to.Parts {
+			if now.Stream == was.Stream && now.Created.Equal(was.Created) {
+				n += was.Seq - min(was.Seq, now.Seq)
+			}
+		}
+	}
+	return n
 }
 
 // resumeAt continues with the same counts at a position whose sequence numbers are unrelated to the previous ones.
