@@ -95,7 +95,7 @@ func (m *merger) open(ctx context.Context, at stream.Position) (stream.Info, err
 		m.skipLost(&info, at.Seq)
 	}
 	for i, in := range m.inputs {
-		if err := in.start(ctx, info.Cursor.Parts[i]); err != nil {
+		if err := in.startWithRetries(ctx, info.Cursor.Parts[i]); err != nil {
 			return stream.Info{}, in.blame(err)
 		}
 	}

@@ -175,6 +175,18 @@ func (in *input) start(ctx context.Context, at stream.Part) error {
 	return err
 }
 
+// startWithRetries is like start, but repeats a request for a consumer that has timed out. NATS 2.10 keeps placing consumers on a
+// server that has crashed, and a list would rarely avoid that server for all its streams at once.
+func (in *input) startWithRetries(ctx context.Context, at stream.Part) error {
+	const retries = 2
+	err := in.start(ctx, at)
+	for i := 0; i < retries && err != nil && in.createTimedOut; i++ {
+		in.createTimedOut = false // keep the short timeout, so that the client does not switch servers in the meantime
+		err = in.start(ctx, at)
+	}
+	return err
+}
+
 // checkNotAhead returns an error for a message from the future, which would silently hold back the rest of its stream.
 func (in *input) checkNotAhead(m *stream.Message) error {
 	stored := time.Unix(0, m.Time)
