@@ -6,4 +6,7 @@
 //
 // The crash tests compare the exporter's state with one uninterrupted replay of the messages that the broker stored. They compare the
 // encoded state byte for byte, because rounded metrics could hide a difference.
+//
+// The tests of a list of streams publish chats whose events are counted only in the right order, and compare the counts. They run the
+// server in the environment variable NATS_SERVER, which may be an older version.
 package faulttest
