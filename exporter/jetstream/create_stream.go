@@ -61,6 +61,19 @@ func (s *Source) ensure(ctx context.Context) error {
 	return nil
 }
 
+// refuseToCreateList returns an error for a list without a mapping. A stream with the list's name would be read instead of the list,
+// even after the mapping has been added.
+func (s *Source) refuseToCreateList(ctx context.Context) error {
+	if s.opts.HasMapping() {
+		return nil
+	}
+	isList, err := s.IsList(ctx, true)
+	if isList {
+		return fmt.Errorf("%w: %s; %s", stream.ErrNoStream, s.opts.Stream, missingStreamAdvice(&s.opts))
+	}
+	return err
+}
+
 // overlapRemedy says how to read the streams that already store a mapping's subjects.
 func (s *Source) overlapRemedy(ctx context.Context) string {
 	names := StreamsOn(ctx, s.js, s.opts.Create.Subjects)
