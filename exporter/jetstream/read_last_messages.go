@@ -2,6 +2,9 @@ package jetstream
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -21,7 +24,11 @@ func ReadLast(ctx context.Context, nc *nats.Conn, o Options, n uint64, follow ti
 	if err != nil {
 		return err
 	}
-	return readLast(ctx, r, defaultTiming, n, follow, f)
+	err = readLast(ctx, r, defaultTiming, n, follow, f)
+	if errors.Is(err, stream.ErrNoStream) && !o.HasMapping() && strings.Contains(o.Stream, ",") {
+		return fmt.Errorf("%w; %s", err, missingStreamAdvice(&o))
+	}
+	return err
 }
 
 func (s *Source) readLast(ctx context.Context, n uint64, follow time.Duration, f func(stream.Message)) error {
