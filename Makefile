@@ -370,7 +370,7 @@ $(TOOLS)/collector: $(call pinned_by,collector) .tools/collector/main.go
 # This target produces the figures in deploy/docs/reference/capacity.md.
 .PHONY: bench
 bench: $(TOOLS)/nats-server $(TOOLS)/bento $(TOOLS)/prometheus ## Measure speed, freshness, scrapes and memory
-	$(GO) test -run '^$$' -bench 'Speed|Restore' -benchtime 3x ./deploy/test/deploytest
+	$(GO) test -run '^$$' -bench 'Speed|Restore|StreamList' -benchtime 3x ./deploy/test/deploytest
 	BENTO=$(TOOLS)/bento $(GO) test -run '^$$' -bench Mapping -benchtime 1x ./deploy/test/deploytest
 	$(GO) test -run '^$$' -bench Freshness -benchtime 1000x ./deploy/test/deploytest
 	$(GO) test -run '^$$' -bench Capacity -benchtime 1x ./deploy/test/deploytest
