@@ -41,6 +41,7 @@ func TestYoungStreamLimitsTheHistoryAndIsNamedEverywhere(t *testing.T) {
 	assert.NotContains(t, d.page("/report?from="+h.date(2)+"&to="+h.date(2)), "The history begins", "both periods are complete")
 	require.Zero(t, d.Stop(syscall.SIGTERM))
 
+	assert.Contains(t, outcomeOf(t, "report", "--from="+h.date(20), "--to="+h.date(19), list.storage, list.url), warning, "a period without data")
 	assert.Contains(t, outcomeOf(t, list.flags("check", "--nats")...), "\nwarning: "+warning)
 	report := []string{"report", "--from=" + h.date(8), "--to=" + h.date(2)}
 	for name, args := range map[string][]string{
@@ -48,7 +49,9 @@ func TestYoungStreamLimitsTheHistoryAndIsNamedEverywhere(t *testing.T) {
 		"report from the history": append(report, list.storage, list.url),
 	} {
 		t.Run(name, func(t *testing.T) {
-			assert.Contains(t, runOnDesk(t, args), warning)
+			text := runOnDesk(t, args)
+			assert.Contains(t, text, warning)
+			assert.NotRegexp(t, "Events before [^.]* expired|max_age", text)
 		})
 	}
 }

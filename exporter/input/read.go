@@ -59,6 +59,7 @@ type ReadResult struct {
 	Warnings   []string
 	Traces     []tracesummary.Report // nil for a file
 	rejections count.DatedRejections
+	list       *stream.Cursor // where a list of streams begins
 }
 
 // Read applies the events of the file or the stream to the collector set, and warns if any
@@ -122,8 +123,8 @@ func (in *Events) readStream(ctx context.Context, set *collectors.Set, o ReadOpt
 	read := ReadResult{Until: counted.Opened, Expired: counted.Expired, StreamSize: max(all.Load(), o.Extent.Messages)}
 	read.Traces = counted.Traces
 	read.rejections = counted.Dated
-	read.Warnings = counted.Start.HistoryWarnings(o.neededSince(), in.Config.KPIs.Session.Location)
-	for _, text := range read.Warnings {
+	read.list = counted.Start
+	for _, text := range counted.Start.HistoryWarnings(o.neededSince(), in.Config.KPIs.Session.Location) {
 		in.Log.Warn("one stream limits the history", "stream", counted.Start.Limit.Stream, "details", text)
 	}
 	advice := adviseMapping(in.Config.Mapping == nil && in.Config.Partition.Count == 0)

@@ -8,6 +8,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/input/count"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // ReportSource returns the events as a source for a report. Its warnings are those for the given period and the period that it is
@@ -29,6 +30,7 @@ func (in *Events) ReportSource(period report.Period, limits count.StreamOptions)
 	}
 	if in.File == nil {
 		source.Expired = func() bool { return last.Expired }
+		source.List = func() *stream.Cursor { return last.list }
 		source.KnownSenders = in.KnownSenders
 		return source
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -12,6 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -115,6 +117,7 @@ type Result struct {
 	handovers      []chatsample.Problem  // found by a replay
 	file           *fileInput            // nil unless the events come from a file
 	expired        *expiry               // nil unless the events come from a stream that has lost its oldest events
+	list           *stream.Cursor        // nil unless the events come from a list of streams
 	fromHistory    bool                  // the source is a HistorySource, in which the data of a gap in Coverage is lost
 	stalls         history.Stalls        // the times at which events were not counted, because the NATS clock had been ahead
 	userRetention  time.Duration         // how long inactive users are remembered; 0 if unknown
@@ -149,14 +152,16 @@ type NoDataError struct {
 	Period    timetext.TimeRange // the period of the report
 	Available timetext.TimeRange // a time range that has data, in the time zone of the period
 	Message   string             // replaces the default error text
+	Reasons   []string           // sentences that explain why the data begins late
 }
 
 func (e *NoDataError) Error() string {
 	if e.Message != "" {
 		return e.Message
 	}
-	return fmt.Sprintf("no data %s: the available data is %s; try --from=%s --to=%s", e.Period, e.Available,
+	text := fmt.Sprintf("no data %s: the available data is %s; try --from=%s --to=%s", e.Period, e.Available,
 		e.Available.From.Format(time.DateOnly), e.Available.To.Format(time.DateOnly))
+	return strings.Join(append([]string{text}, e.Reasons...), "\n")
 }
 
 // Is makes the error match ErrNoData.
@@ -170,7 +175,7 @@ func (result *Result) CheckCoverage(s timetext.TimeRange) error {
 	zone := s.From.Location()
 	known := timetext.TimeRange{From: result.Coverage[0].From.In(zone), To: result.Coverage[len(result.Coverage)-1].To.In(zone)}
 	if known.From.After(s.To) || known.To.Before(s.From) {
-		return &NoDataError{Period: s, Available: known}
+		return &NoDataError{Period: s, Available: known, Reasons: result.list.HistoryWarnings(s.From, zone)}
 	}
 	return nil
 }

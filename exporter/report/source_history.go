@@ -8,6 +8,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -17,6 +18,7 @@ type HistorySource struct {
 	Files    []history.File // in any order
 	Settings session.Config // the exporter's current settings
 	Warnings []string       // for Report.Warnings
+	List     *stream.Cursor // the exporter's position in a list of streams, or nil
 
 	// Live says that the files come from a running exporter that has caught up, rather than from a checkpoint.
 	Live bool

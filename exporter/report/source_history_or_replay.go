@@ -51,11 +51,6 @@ func (h *HistorySource) IsInStream(since time.Time, e stream.Extent) bool {
 	return expired.From >= expired.To || !slices.ContainsFunc(h.Files, func(f history.File) bool { return f.Overlaps(expired) })
 }
 
-// NoteLimit adds a warning if one stream of a list has cut off the history within the period or the previous period.
-func (h *HistorySource) NoteLimit(c *stream.Cursor, p Period) {
-	h.Warnings = append(h.Warnings, c.HistoryWarnings(p.Previous(p.TimeRange).From, p.From.Location())...)
-}
-
 // Reaches reports whether the history continues up to t.
 func (h *HistorySource) Reaches(t time.Time) bool {
 	return slices.ContainsFunc(h.Files, func(f history.File) bool { return f.To >= boundaryAt(t) })

@@ -38,7 +38,7 @@ type storedSeries struct {
 
 func newHistoryReader(h *HistorySource, q *Query) *historyReader {
 	r := &historyReader{HistorySource: h, q: q, byMetric: map[string]*storedFamily{}, byName: map[string]storedSeries{}}
-	r.result = &Result{fromHistory: true, userRetention: h.Settings.Retention, Warnings: slices.Clone(h.Warnings)}
+	r.result = &Result{fromHistory: true, userRetention: h.Settings.Retention, Warnings: slices.Clone(h.Warnings), list: h.List}
 	for _, module := range sharedCatalog() {
 		for _, def := range module.Defs {
 			r.byMetric[def.Name] = &storedFamily{def: def}

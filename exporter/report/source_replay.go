@@ -11,6 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -32,6 +33,8 @@ type Events struct {
 	Traces func() []tracesummary.Report
 	// Expired, if set, is called after Run. It reports whether the stream has lost its oldest events.
 	Expired func() bool
+	// List, if set, is called after Run. It returns where a list of streams begins, or nil.
+	List func() *stream.Cursor
 	// KnownSenders, if set, is called if events have expired. It returns the senders that the exporter has counted, or nil.
 	KnownSenders func() collectors.Senders
 
@@ -206,6 +209,9 @@ func (e *Events) describeInput(set *collectors.Set, until time.Time, result *Res
 			result.Senders.Add(known)
 			result.expired.hidesSenders = known == nil
 		}
+	}
+	if e.List != nil {
+		result.list = e.List()
 	}
 	result.userRetention = e.Config.Session.Retention
 	if e.Traces != nil {

@@ -103,6 +103,9 @@ func (r *Report) expiryNote() string {
 	case consequences == nil:
 		return ""
 	}
+	if c := r.result.list; c != nil && c.Limit.Stream != "" && !c.Limit.WasAdded { // The stream may only be young.
+		return "Events before " + r.oldestEvent() + " are not counted. " + strings.Join(consequences, " ")
+	}
 	if e.filled != nil {
 		return "Events before " + r.oldestEvent() + " had expired from the stream when the exporter counted the days up to " +
 			r.moment(e.filled.To) + ". " + strings.Join(consequences, " ")

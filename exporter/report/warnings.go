@@ -26,7 +26,8 @@ func (r *Report) collectWarnings() []string {
 		r.lateStartNote(), r.earlyEndNote(), r.expiryNote(), r.holesNote(), r.lostMessagesNote(), r.stallNote(), r.forgottenUsersNote(),
 		r.otherZoneNote(), r.missingWindowNote(), r.roundingNote(), r.rejectedEventsNote(), r.clampedEventsNote(), r.partitionNote(),
 	}
-	return nonEmpty(append(list, r.result.Warnings...))
+	limit := r.result.list.HistoryWarnings(r.Period.Previous(r.Period.TimeRange).From, r.Period.From.Location())
+	return nonEmpty(slices.Concat(limit, list, r.result.Warnings))
 }
 
 // traceWarnings returns the warnings that the status page shows for the traces of the report's bots. A report without a filter also

@@ -73,7 +73,6 @@ func (h *historyReports) read(ctx context.Context, o report.Options, progress fu
 	}
 	o.Traces = h.watcher.TraceReports()
 	o.Handovers = h.watcher.HandoverProblems()
-	source.NoteLimit(h.engine.Position().Cursor, o.Period)
 	return report.Make(ctx, source, o)
 }
 
@@ -119,6 +118,7 @@ func (h *historyReports) source() (*report.HistorySource, error) {
 	source := &report.HistorySource{
 		Files: history.JoinUntil(stored, unstored, now), Settings: h.engine.ConfiguredSettings().KPIs.Session,
 		Live: status.Phase == engine.PhaseLive, MissedUntil: h.engine.HistoryMissedUntil(), Counted: h.stream.counted,
+		List: status.Position.Cursor,
 	}
 	source.OnDamage = func(l history.Label, err error) {
 		h.log.Error("failed to read report history", "path", storage.HistoryPath(h.dir, l), "err", err)

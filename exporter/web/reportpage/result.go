@@ -136,8 +136,8 @@ func (r *Reporter) explain(ctx context.Context, err error) *Error {
 		r.cfg.Log.Info("failed to calculate report", "err", err)
 		return message
 	case errors.As(err, &noData):
-		return &Error{http.StatusNotFound, "No data",
-			fmt.Sprintf("There is no data %s. The available data is %s.", noData.Period, noData.Available)}
+		text := fmt.Sprintf("There is no data %s. The available data is %s.", noData.Period, noData.Available)
+		return &Error{http.StatusNotFound, "No data", strings.Join(append([]string{text}, noData.Reasons...), " ")}
 	case errors.Is(err, report.ErrNoData):
 		r.cfg.Log.Info("found no data for report", "err", err)
 		return &Error{http.StatusNotFound, "No data", "There is no data for this selection. Choose another period, bot or channel. " +

@@ -53,7 +53,7 @@ func historySource(ctx context.Context, in *input.Events, storagePath string, o 
 		return nil
 	}
 
-	source := &report.HistorySource{Files: stored.Files, Settings: in.Config.KPIs.Session, MissedUntil: stored.MissedUntil}
+	source := &report.HistorySource{Files: stored.Files, Settings: in.Config.KPIs.Session, MissedUntil: stored.MissedUntil, List: cp.Cursor}
 	source.Counted = func() report.Counted {
 		counters, err := stored.Counters()
 		if err != nil {
@@ -88,7 +88,6 @@ func historySource(ctx context.Context, in *input.Events, storagePath string, o 
 		in.Log.Info(skipped, "reason", "the stream is more precise or more complete for this period")
 		return nil
 	}
-	source.NoteLimit(cp.Cursor, o.Period)
 	if streamErr == nil && extent.Messages > 0 {
 		o.Traces, o.Handovers = latestFindings(ctx, in, extent)
 	}
