@@ -38,6 +38,7 @@ func TestYoungStreamLimitsTheHistoryAndIsNamedEverywhere(t *testing.T) {
 	assert.Equal(t, counterLines(control.kpis()), counterLines(d.kpis()), "the older handovers must not count as missed")
 	assert.Contains(t, d.Err.String(), fmt.Sprintf(`msg="one stream limits the history" stream=DESK details=%q`, warning))
 	assert.Contains(t, html.UnescapeString(d.page("/report?from="+h.date(8)+"&to="+h.date(2))), warning)
+	assert.Contains(t, html.UnescapeString(d.page("/")), warning)
 	assert.NotContains(t, d.page("/report?from="+h.date(2)+"&to="+h.date(2)), "The history begins", "both periods are complete")
 	require.Zero(t, d.Stop(syscall.SIGTERM))
 
@@ -103,7 +104,7 @@ func TestAddingAYoungStreamLaterKeepsTheLongerHistory(t *testing.T) {
 	d.Until("the help desk's new message is counted", func() bool { return d.value("bot_handover_wait_seconds_count") == 1 })
 	after := d.page(oldWeek)
 	assert.Contains(t, after, chatsOfAWeek)
-	assert.Regexp(t, "The messages of stream DESK are counted only since .*, because it was added later", after)
+	assert.Contains(t, after, "Stream DESK was added to the list after")
 	assert.NotContains(t, d.Err.String(), "limits the history")
 }
 

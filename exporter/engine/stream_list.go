@@ -47,10 +47,10 @@ func (e *Engine) reconcileList(m *stream.Mismatch) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if m.Field == stream.FieldStreams {
-		e.log.Info("switching to other streams; their older messages are not counted", "from", m.Want, "to", m.Have)
+		e.log.Info("switching to other streams; an added stream counts only from the last counted message on", "from", m.Want, "to", m.Have)
 	} else {
-		e.log.Warn("stream has changed; resuming with its first uncounted message", "stream", m.Stream, "field", m.Field, "have", m.Have,
-			"want", m.Want)
+		e.log.Warn("stream was re-created or has lost messages; resuming with its first uncounted message", "stream", m.Stream,
+			"field", m.Field, "have", m.Have, "want", m.Want)
 		e.recorder.Interrupt()
 	}
 	if e.total(collectors.Events) == 0 { // as with a new mapping, the history is worth more than the rejections

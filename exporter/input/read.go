@@ -125,7 +125,8 @@ func (in *Events) readStream(ctx context.Context, set *collectors.Set, o ReadOpt
 	read.rejections = counted.Dated
 	read.list = counted.Start
 	for _, text := range counted.Start.HistoryWarnings(o.neededSince(), in.Config.KPIs.Session.Location) {
-		in.Log.Warn("one stream limits the history", "stream", counted.Start.Limit.Stream, "details", text)
+		in.Log.Warn("one stream limits the history", "stream", counted.Start.Limit.Stream, "details", text,
+			"advice", "to analyze the earlier time, leave that stream out of --nats.stream")
 	}
 	advice := adviseMapping(in.Config.Mapping == nil && in.Config.Partition.Count == 0)
 	isEmpty := in.CheckCommand != "" && sumCounter(set, collectors.Events) == 0 // The exporter has its own warnings.

@@ -106,6 +106,9 @@ func (s *Source) adviseOnSubjects(c *jetstream.StreamConfig) []stream.Advice {
 		stored = "only " + strings.Join(all, " ")
 	}
 	remedy := "correct --nats.subjects, or add the subjects with " + editCommand(c)
+	if s.opts.isListed {
+		remedy = "add this stream's subjects to --nats.subjects, or remove it from --nats.stream"
+	}
 	if !s.opts.HasMapping() {
 		remedy = "correct --nats.subjects, or --nats.partition-prefix if you use partitions; " + stream.MappingAdvice
 	}

@@ -16,6 +16,9 @@ import (
 // maxClockSkew is the largest harmless difference between the streams' clocks. A human agent or a user needs longer to react.
 const maxClockSkew = 2 * time.Second
 
+// waitingReason omits the error, which is in the engine's status and varies between attempts.
+const waitingReason = "it cannot be read, so all counting waits for it"
+
 // report passes the problems of all streams to Options.Report. If err blames a stream, counting waits for it until refill succeeds.
 func (m *merger) report(ctx context.Context, err error) {
 	if m.opts.Report == nil || ctx.Err() != nil {
@@ -27,8 +30,7 @@ func (m *merger) report(ctx context.Context, err error) {
 		m.waitingFor = stream.Advice{}
 	case !m.inputs[0].nc.IsConnected(): // An unreachable stream makes the client try another server, so keep the advice.
 	case errors.As(err, &failure):
-		// The reason omits the error, which is in the status and varies between attempts.
-		m.waitingFor = stream.Advice{Stream: failure.name, Setting: self.AdviceWaiting, Reason: "all counting waits for this stream"}
+		m.waitingFor = stream.Advice{Stream: failure.name, Setting: self.AdviceWaiting, Reason: waitingReason}
 	}
 	var all Report
 	if m.waitingFor.Stream != "" {

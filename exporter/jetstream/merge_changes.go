@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -31,15 +30,16 @@ func (m *merger) verify(ctx context.Context, at stream.Position) (stream.Positio
 	newest := newestCounted(at)
 	hasNewFilter := m.hasOldFilter && slices.Equal(at.Subjects, m.opts.Subjects)
 	cursor := &stream.Cursor{First: known.First, Limit: known.Limit, GapUntil: known.GapUntil, IdleUntil: known.IdleUntil}
-	var added []string
+	// If all streams are new, they replace a stream that combined them, so nothing was counted without them.
+	keepsAStream := slices.ContainsFunc(m.inputs, func(in *input) bool { return findPart(known, in.opts.Stream) != nil })
 	for _, in := range m.inputs {
 		in.subjects = at.Subjects
 		in.readUntil = max(in.readUntil, newest, known.IdleUntil)
-		if part := findPart(known, in.opts.Stream); part != nil {
-			err = in.surveyFrom(ctx, *part)
-		} else {
+		was := findPart(known, in.opts.Stream)
+		if was == nil || hasNewFilter && was.Newest() < newest { // The old filter has excluded the messages in between.
 			err = in.surveyAfter(ctx, newest)
-			added = append(added, in.opts.Stream)
+		} else {
+			err = in.surveyFrom(ctx, *was)
 		}
 		var change *stream.Mismatch
 		if errors.As(err, &change) {
@@ -48,16 +48,17 @@ func (m *merger) verify(ctx context.Context, at stream.Position) (stream.Positio
 			if mismatch == nil || !mismatch.IsUnrelated {
 				mismatch = change
 			}
-		} else if err == nil && hasNewFilter && in.received.Newest() < newest { // The old filter has excluded the messages in between.
-			err = in.surveyAfter(ctx, newest)
 		}
 		if err != nil {
 			return at, in.blame(err)
 		}
-		cursor.Parts = append(cursor.Parts, in.received)
-	}
-	if len(added) > 0 && len(added) < len(m.inputs) { // If all are new, they replace a stream that combined them.
-		cursor.Limit = stream.HistoryLimit{Stream: strings.Join(added, ","), Since: newest, WasAdded: true}
+		part := in.received
+		if was != nil {
+			part.Added = was.Added
+		} else if keepsAStream {
+			part.Added = newest
+		}
+		cursor.Parts = append(cursor.Parts, part)
 	}
 	if mismatch != nil || hasNewFilter {
 		at.Cursor = cursor

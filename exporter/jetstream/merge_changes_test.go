@@ -61,20 +61,25 @@ func TestReturnToAStreamThatWasNeverRead(t *testing.T) {
 	tm.count("B", "a=1 b=1 lost=0")
 }
 
-func TestAddedStreamLimitsTheHistoryUnlessItReplacesACombinedStream(t *testing.T) {
+func TestEachAddedStreamIsNamedUnlessItReplacesACombinedStream(t *testing.T) {
 	t.Parallel()
 	tm := newTeam(t, "A", "B", "C", "D")
 	tm.send("a.x")
 	tm.count("A", "a=1 lost=0")
 	c := tm.start("B,C")
 	c.waitCounts("a=1 lost=0")
-	require.Zero(t, c.Position().Cursor.Limit)
+	require.Empty(t, c.Position().Cursor.HistoryWarnings(time.Time{}, time.UTC))
 	c.stop()
-	c = tm.start("B,C,D")
+	tm.count("B,C,D", "a=1 lost=0")
+	tm.remove("D")
+	tm.create("D")
+	c = tm.start("A,B,D")
 	c.waitCounts("a=1 lost=0")
 	at := c.Position()
-	require.Equal(t, stream.HistoryLimit{Stream: "D", Since: at.Time, WasAdded: true}, at.Cursor.Limit)
-	require.Contains(t, at.Cursor.HistoryWarnings(time.Time{}, time.UTC)[0], "The messages of stream D are counted only since")
+	warnings := at.Cursor.HistoryWarnings(time.Time{}, time.UTC)
+	require.Len(t, warnings, 2)
+	require.Contains(t, warnings[0], "Stream A was added to the list after")
+	require.Contains(t, warnings[1], "Stream D was added to the list after")
 	require.Empty(t, at.Cursor.HistoryWarnings(time.Unix(0, at.Time), time.UTC))
 }
 
@@ -120,7 +125,7 @@ func TestMissingStreamStopsAllCountingUntilItIsRecreated(t *testing.T) {
 
 	tm.remove("B")
 	tm.send("a.x")
-	c.waitNotReady("stream B: stream does not exist, and all counting waits for it; create it, or remove it from --nats.stream")
+	c.waitNotReady("stream B: stream does not exist; correct --nats.stream, or create the stream")
 	require.Equal(t, []stream.Advice{{Stream: "B", Setting: "waiting"}}, c.problems())
 	require.Equal(t, "a=1 b=2 lost=0", c.counts())
 
@@ -128,7 +133,7 @@ func TestMissingStreamStopsAllCountingUntilItIsRecreated(t *testing.T) {
 	tm.send("b.x")
 	c.waitCounts("a=2 b=3 lost=0")
 	require.Empty(t, c.problems())
-	require.Contains(t, c.log.String(), `msg="stream has changed; resuming with its first uncounted message" stream=B field=created`)
+	require.Contains(t, c.log.String(), `msg="stream was re-created or has lost messages; resuming with its first uncounted message" stream=B field=created`)
 	require.Equal(t, tm.stream("B").CachedInfo().Created.UnixNano(), c.Position().Cursor.GapUntil)
 }
 

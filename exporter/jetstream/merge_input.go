@@ -47,8 +47,8 @@ func (in *input) blame(err error) error {
 	case errors.As(err, &mismatch):
 		err = errors.New("it was re-created or has lost its newest messages")
 	case errors.Is(err, stream.ErrNoStream):
-		err = fmt.Errorf("%w%s, and all counting waits for it; create it, or remove it from --nats.stream before the other streams "+
-			"delete their unread messages", stream.ErrNoStream, in.opts.API.location())
+		err = fmt.Errorf("%w%s; correct --nats.stream, or create the stream; if it is gone for good, remove it from the list before "+
+			"the other streams delete their unread messages", stream.ErrNoStream, in.opts.API.location())
 	}
 	return &streamError{in.opts.Stream, err}
 }

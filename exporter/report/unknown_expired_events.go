@@ -103,7 +103,7 @@ func (r *Report) expiryNote() string {
 	case consequences == nil:
 		return ""
 	}
-	if c := r.result.list; c != nil && c.Limit.Stream != "" && !c.Limit.WasAdded { // The stream may only be young.
+	if c := r.result.list; c != nil && c.Limit.Stream != "" { // The stream may only be young.
 		return "Events before " + r.oldestEvent() + " are not counted. " + strings.Join(consequences, " ")
 	}
 	if e.filled != nil {

@@ -13,7 +13,7 @@ import (
 const (
 	cursorSection = "merged_streams"
 	cursorVersion = 1
-	minPartSize   = 7 // bytes
+	minPartSize   = 8 // bytes
 )
 
 func encodeCursor(c *stream.Cursor) codec.Section {
@@ -21,7 +21,6 @@ func encodeCursor(c *stream.Cursor) codec.Section {
 		w.Uint(c.First)
 		w.String(c.Limit.Stream)
 		w.Int(c.Limit.Since)
-		w.Bool(c.Limit.WasAdded)
 		w.Int(c.GapUntil)
 		w.Int(c.IdleUntil)
 		w.Uint(uint64(len(c.Parts)))
@@ -33,6 +32,7 @@ func encodeCursor(c *stream.Cursor) codec.Section {
 			w.Int(p.Time)
 			w.Uint(p.Joined)
 			w.Int(p.After)
+			w.Int(p.Added)
 		}
 	}}
 }
@@ -45,12 +45,13 @@ func decodeCursor(cp *engine.Checkpoint, sections []collectors.RawSection) error
 		}
 		r := codec.NewReader(s.Data)
 		c := &stream.Cursor{First: r.Uint()}
-		c.Limit = stream.HistoryLimit{Stream: r.String(), Since: r.Int(), WasAdded: r.Bool()}
+		c.Limit = stream.HistoryLimit{Stream: r.String(), Since: r.Int()}
 		c.GapUntil = r.Int()
 		c.IdleUntil = r.Int()
 		for range r.Len(minPartSize) {
 			c.Parts = append(c.Parts, stream.Part{
-				Stream: r.String(), Created: time.Unix(r.Int(), r.Int()).UTC(), Seq: r.Uint(), Time: r.Int(), Joined: r.Uint(), After: r.Int(),
+				Stream: r.String(), Created: time.Unix(r.Int(), r.Int()).UTC(), Seq: r.Uint(), Time: r.Int(),
+				Joined: r.Uint(), After: r.Int(), Added: r.Int(),
 			})
 		}
 		if r.Close() == nil && s.Version == cursorVersion {

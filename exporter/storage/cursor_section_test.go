@@ -17,9 +17,9 @@ func listCheckpoint() *engine.Checkpoint {
 	c.Stream = "BOT,DESK"
 	c.Created = stream.MergedCreated
 	c.Cursor = &stream.Cursor{
-		First: 2, Limit: stream.HistoryLimit{Stream: "DESK", Since: 3, WasAdded: true}, GapUntil: 4, IdleUntil: 5,
+		First: 2, Limit: stream.HistoryLimit{Stream: "DESK", Since: 3}, GapUntil: 4, IdleUntil: 5,
 		Parts: []stream.Part{
-			{Stream: "BOT", Created: time.Unix(6, 7).UTC(), Seq: 8, Time: 9, Joined: 10, After: 11},
+			{Stream: "BOT", Created: time.Unix(6, 7).UTC(), Seq: 8, Time: 9, Joined: 10, After: 11, Added: 14},
 			{Stream: "DESK", Created: time.Unix(12, 13).UTC(), After: -1},
 		},
 	}

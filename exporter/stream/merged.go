@@ -38,6 +38,8 @@ type Part struct {
 	// count only if they were stored later than After.
 	Joined uint64
 	After  int64
+	// Added is the time after which the stream was added to others that had been counted without it; otherwise 0.
+	Added int64
 }
 
 // Newest returns the time, in Unix nanoseconds, after which no message of the stream has been counted.
@@ -64,29 +66,29 @@ func (c *Cursor) Clone() *Cursor {
 	return &clone
 }
 
-// HistoryLimit names the stream whose counted messages begin later than the other streams do. It is zero if there is none.
+// HistoryLimit names the stream because of which the older messages of the other streams are not counted. It is zero if there is none.
 type HistoryLimit struct {
-	Stream   string
-	Since    int64 // in Unix nanoseconds
-	WasAdded bool  // whether the stream was added to the list, so that the other streams' older messages have been counted
+	Stream string
+	Since  int64 // when the history begins, in Unix nanoseconds
 }
 
-// HistoryWarnings returns a warning if a stream limits the history to less than the time since from. The Cursor may be nil.
-func (c *Cursor) HistoryWarnings(from time.Time, zone *time.Location) []string {
-	if c == nil || c.Limit.Stream == "" {
+// HistoryWarnings names the streams because of which messages since from are not counted. The Cursor may be nil.
+func (c *Cursor) HistoryWarnings(from time.Time, zone *time.Location) (warnings []string) {
+	if c == nil {
 		return nil
 	}
-	since := time.Unix(0, c.Limit.Since)
-	if !from.Before(since) {
-		return nil
+	warn := func(name string, since int64, format string) {
+		if t := time.Unix(0, since); since != 0 && from.Before(t) {
+			warnings = append(warnings, fmt.Sprintf(format, name, t.In(zone).Format("2006-01-02 15:04 MST")))
+		}
 	}
-	when := since.In(zone).Format("2006-01-02 15:04 MST")
-	if c.Limit.WasAdded {
-		return []string{fmt.Sprintf("The messages of stream %s are counted only since %s, because it was added later. KPIs that depend on "+
-			"them, such as missed handovers, are wrong for the time before.", c.Limit.Stream, when)}
+	warn(c.Limit.Stream, c.Limit.Since, "The history begins on %[2]s, because stream %[1]s does not reach back further. "+
+		"The older messages of the other streams are not counted.")
+	for _, part := range c.Parts {
+		warn(part.Stream, part.Added, "Stream %s was added to the list after %s. For the time in which it was not listed, KPIs that "+
+			"need its messages are wrong, such as a help desk's missed handovers.")
 	}
-	return []string{fmt.Sprintf("The history begins on %s, because stream %s does not reach back further. The older messages of the other "+
-		"streams are not counted.", when, c.Limit.Stream)}
+	return warnings
 }
 
 // SplitList returns the sorted names in a list of streams.

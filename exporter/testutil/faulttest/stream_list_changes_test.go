@@ -148,7 +148,7 @@ func TestCrashAfterNoticedRecreationLowersNoCounter(t *testing.T) {
 	counted := int(d.Value("bot_exporter_applied_sequence"))
 
 	s.recreateStream(deskStream)
-	d.Find(regexp.MustCompile(`msg="stream has changed; resuming with its first uncounted message" stream=(DESK)`))
+	d.Find(regexp.MustCompile(`msg="stream was re-created or has lost messages; resuming with its first uncounted message" stream=(DESK)`))
 	d.Until("a checkpoint covers the deleted messages", func() bool { return d.checkpointSeq(d.storage) >= counted })
 	finish := s.startChats()
 	s.awaitNewEvent(d)

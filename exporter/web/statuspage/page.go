@@ -58,6 +58,7 @@ type statusPageData struct {
 	SendCommand string
 	TypePrefix  string
 
+	HistoryWarnings  []string        // name the streams of a list that lack a part of the last two weeks
 	StalledUntil     string          // the time until which no chat can end; empty if the clock is running
 	RejectReasons    string          // see recentRejectReasons
 	Storage          *StorageProblem // nil if there is none
@@ -129,6 +130,7 @@ func (p *Page) HTML(w io.Writer, status engine.Status, kpis []metric.Family) err
 	if until, ok := status.StalledUntil(data.Now); ok {
 		data.StalledUntil = until.UTC().Format(time.DateTime)
 	}
+	data.HistoryWarnings = status.Position.Cursor.HistoryWarnings(data.Now.AddDate(0, 0, -14), time.UTC)
 	data.suggestCommands(o)
 	if status.ServesKPIs() {
 		data.Rejects = p.engine.Rejects()
