@@ -1,10 +1,14 @@
 package jetstream
 
 import (
+	"encoding/json"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
@@ -171,6 +175,42 @@ func TestMessageFromTheFutureStopsCountingUntilItIsDeleted(t *testing.T) {
 	require.NoError(t, tm.stream("b").DeleteMsg(t.Context(), 2))
 	c.waitCounts("a=2 b=2 lost=0")
 	require.Empty(t, c.problems())
+}
+
+// shiftClock relays the JetStream API under another prefix, and adds an offset to the clock in the information about one stream.
+func (tm *team) shiftClock(name string, offset *atomic.Int64) {
+	tm.api = API{Prefix: "relay"}
+	_, err := tm.nc.Subscribe("relay.>", func(m *nats.Msg) {
+		subject := "$JS.API." + strings.TrimPrefix(m.Subject, "relay.")
+		if m.Subject != "relay.STREAM.INFO."+name {
+			_ = tm.nc.PublishRequest(subject, m.Reply, m.Data)
+			return
+		}
+		if s, err := tm.js.Stream(tm.t.Context(), name); err == nil {
+			info := s.CachedInfo()
+			info.TimeStamp = info.TimeStamp.Add(time.Duration(offset.Load()))
+			text, _ := json.Marshal(info)
+			_ = m.Respond(text)
+		}
+	})
+	require.NoError(tm.t, err)
+}
+
+func TestStreamWhoseClockIsBehindIsNamedWhileCountingWaits(t *testing.T) {
+	t.Parallel()
+	tm := newTeam(t, "A", "B")
+	var offset atomic.Int64
+	offset.Store(int64(-time.Hour))
+	tm.shiftClock("B", &offset)
+	tm.send("a.x")
+	c := tm.start("A,B", surveyOften)
+	c.waitFor("the clock is named", func() bool { return slices.Equal(c.problems(), []stream.Advice{{Stream: "B", Setting: "clock"}}) })
+	require.Contains(t, c.log.String(), "stream=B setting=clock")
+	require.Empty(t, c.counts())
+
+	offset.Store(0)
+	c.waitCounts("a=1 lost=0")
+	c.waitFor("the advice is gone", func() bool { return len(c.problems()) == 0 })
 }
 
 func TestNextProcessDeletesTheConsumersOfAList(t *testing.T) {
