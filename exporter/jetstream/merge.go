@@ -151,7 +151,7 @@ func (m *merger) warnAboutLoss(part *stream.Part, lost uint64) {
 	m.opts.Logger.Warn("skipping messages deleted before they were read", "stream", part.Stream, "after_sequence", part.Seq, "messages", lost)
 }
 
-// Check implements stream.Source. For the engine, it only returns what Next has found.
+// Check implements stream.Source. For the engine, it makes no request, because Next verifies the streams.
 func (m *merger) Check(ctx context.Context, at stream.Position) (stream.Info, error) {
 	if !m.isLive() {
 		if at.Created.IsZero() {

@@ -129,7 +129,7 @@ func (in *input) rejoin(ctx context.Context, change *stream.Mismatch) error {
 		change.Details = fmt.Sprintf("stream %s has lost its newest messages; %sresume", was.Stream, resume)
 	case created.UnixNano() > was.Newest():
 		change.Details = fmt.Sprintf("stream %s was re-created; %sresume", was.Stream, resume)
-	default: // It existed beside the counted stream, so it is probably on another server.
+	default: // It existed at the same time as the counted stream, so it is probably on another server.
 		change.IsUnrelated = true
 		change.Details = fmt.Sprintf("stream %s is not the stream that was counted; check --nats.url; %srebase", was.Stream, resume)
 	}
