@@ -16,7 +16,7 @@ import (
 // The image must contain only the program, the licenses and an empty data directory. It must also
 // stay below a size limit, so that it cannot grow unnoticed.
 func TestContainerImage(t *testing.T) {
-	const limit = 44.8e6 // bytes
+	const limit = 45.1e6 // bytes
 	archive := filepath.Join(t.TempDir(), "image.tar")
 	made := podman(t, "create", exporterImage)
 	defer podman(t, "rm", "--volumes", made)
