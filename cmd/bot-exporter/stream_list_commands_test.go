@@ -66,13 +66,23 @@ func TestListWithoutAMappingNamesTheFlag(t *testing.T) {
 			assert.Contains(t, stderr, advice)
 		})
 	}
-	for name, flags := range map[string][]string{"serve": nil, "serve with --nats.create-stream": {"--nats.create-stream"}} {
+	t.Run("serve", func(t *testing.T) {
+		d := startServe(t, list.url, list.streams, "--storage.path="+t.TempDir())
+		d.Find(regexp.MustCompile(`(stopped following) stream.*\n`))
+		assert.Contains(t, d.Err.String(), advice)
+	})
+}
+
+// Earlier releases created such a stream too, whether or not its name includes the names of other streams.
+func TestStreamWithACommaIsStillCreatedOnFreeSubjects(t *testing.T) {
+	for name, flags := range map[string][]string{"events": nil, "mapping": append(deskFlags(t, listMapping, ""), "--nats.subjects=free.>")} {
 		t.Run(name, func(t *testing.T) {
-			before := team.streamConfigs()
-			d := startServe(t, append(flags, list.url, list.streams, "--storage.path="+t.TempDir())...)
-			d.Find(regexp.MustCompile(`(stopped following|created) stream.*\n`))
-			assert.Contains(t, d.Err.String(), advice)
-			assert.Equal(t, before, team.streamConfigs())
+			team := startSmallList(t)
+			list := team.readers(threeStreams)
+			d := startServe(t, append(flags, "--nats.create-stream", list.url, list.streams, "--storage.path="+t.TempDir())...)
+			assert.Equal(t, threeStreams, d.Find(regexp.MustCompile(`msg="following stream" stream=(\S+) `)))
+			assert.Contains(t, team.streamConfigs(), threeStreams)
+			assert.Contains(t, d.Err.String(), "if you meant a list of streams, delete this stream")
 		})
 	}
 }

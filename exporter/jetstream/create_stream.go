@@ -50,6 +50,10 @@ func (s *Source) ensure(ctx context.Context) error {
 		settings.Subjects = info.Config.Subjects
 	}
 	s.opts.Logger.Info("created stream", "stream", settings.Name, "subjects", settings.Subjects, "domain", domain)
+	if strings.Contains(settings.Name, ",") {
+		s.opts.Logger.Warn("created one stream with a comma in its name; if you meant a list of streams, delete this stream, remove "+
+			"--nats.create-stream, and set --mapping.file", "stream", settings.Name)
+	}
 	if s.opts.OnCreate != nil {
 		s.opts.OnCreate()
 	}
@@ -59,19 +63,6 @@ func (s *Source) ensure(ctx context.Context) error {
 			"stream", settings.Name, "domain", domain)
 	}
 	return nil
-}
-
-// refuseToCreateList returns an error for a list without a mapping. A stream with the list's name would be read instead of the list,
-// even after the mapping has been added.
-func (s *Source) refuseToCreateList(ctx context.Context) error {
-	if s.opts.HasMapping() {
-		return nil
-	}
-	isList, err := s.IsList(ctx, true)
-	if isList {
-		return fmt.Errorf("%w: %s; %s", stream.ErrNoStream, s.opts.Stream, missingStreamAdvice(&s.opts))
-	}
-	return err
 }
 
 // overlapRemedy says how to read the streams that already store a mapping's subjects.

@@ -119,9 +119,6 @@ func (s *Source) Open(ctx context.Context, at stream.Position) (stream.Info, err
 	s.abandon()
 	info, err := s.open(ctx, at)
 	if errors.Is(err, stream.ErrNoStream) && s.mayCreate(at) {
-		if err := s.refuseToCreateList(ctx); err != nil {
-			return info, err
-		}
 		if err := s.ensure(ctx); err != nil {
 			return info, err
 		}

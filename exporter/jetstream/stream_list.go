@@ -43,7 +43,11 @@ func (s *Source) reader(ctx context.Context, known stream.Position) (Reader, err
 	if known.IsIn(s.opts.Stream) {
 		return newMerger(s)
 	}
-	isList, err := s.IsList(ctx, s.opts.Create != nil)
+	var newSubjects []string
+	if s.opts.Create != nil {
+		newSubjects = s.opts.Create.Subjects
+	}
+	isList, err := s.IsList(ctx, newSubjects...)
 	switch {
 	case err != nil:
 		return nil, err
@@ -53,45 +57,50 @@ func (s *Source) reader(ctx context.Context, known stream.Position) (Reader, err
 	return s, nil
 }
 
-// IsList reports whether Options.Stream is a list, rather than a stream with a comma in its name. If mayBeNew is true, that stream may
-// still be created, so a list must name at least one stream that exists.
-func (s *Source) IsList(ctx context.Context, mayBeNew bool) (bool, error) {
+// IsList reports whether Options.Stream is a list, rather than a stream with a comma in its name. If that stream may still be created,
+// pass its subjects. A list must then name a stream that already stores one of them, which rules out the creation.
+func (s *Source) IsList(ctx context.Context, subjects ...string) (bool, error) {
 	names := stream.SplitList(s.opts.Stream)
 	if len(names) == 0 || !strings.Contains(s.opts.Stream, ",") {
 		return false, nil
 	}
-	if exists, err := s.exists(ctx, s.opts.Stream); exists || err != nil {
+	if whole, err := s.lookUp(ctx, s.opts.Stream); whole != nil || err != nil {
 		return false, err
 	}
-	if !mayBeNew {
+	if len(subjects) == 0 {
 		return true, nil
 	}
 	for _, name := range names {
-		if exists, err := s.exists(ctx, name); exists || err != nil {
-			return exists, err
+		listed, err := s.lookUp(ctx, name)
+		if err != nil {
+			return false, err
+		}
+		if listed != nil && !matchesNothing(subjects, listed.Subjects) {
+			return true, nil
 		}
 	}
 	return false, nil
 }
 
-// exists reports whether the NATS user can see the named stream.
-func (s *Source) exists(ctx context.Context, name string) (bool, error) {
+// lookUp returns the configuration of the named stream, or nil if the NATS user cannot see such a stream.
+func (s *Source) lookUp(ctx context.Context, name string) (*jetstream.StreamConfig, error) {
 	if err := waitConnected(ctx, s.nc, s.timing.request, s.opts.Failed); err != nil {
-		return false, err
+		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.timing.request)
 	defer cancel()
+	var handle jetstream.Stream
 	err := s.opts.API.CheckPermission(ctx, s.nc, "STREAM.INFO."+name)
 	if err == nil {
-		_, err = s.js.Stream(ctx, name)
+		handle, err = s.js.Stream(ctx, name)
 	}
 	switch {
 	case err == nil:
-		return true, nil
+		return &handle.CachedInfo().Config, nil
 	case errors.Is(err, jetstream.ErrStreamNotFound), errors.Is(err, nats.ErrPermissionViolation), errors.Is(err, nats.ErrNoResponders):
-		return false, nil
+		return nil, nil
 	}
-	return false, fmt.Errorf("failed to get information about stream %s%s: %w", name, s.opts.API.location(), err)
+	return nil, fmt.Errorf("failed to get information about stream %s%s: %w", name, s.opts.API.location(), err)
 }
 
 // isDeniedListQuery reports whether err is the expected answer to IsList for a NATS user who may read only the listed streams.

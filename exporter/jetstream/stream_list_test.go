@@ -42,7 +42,7 @@ func TestListRefusesStreamsThatCannotBeMerged(t *testing.T) {
 func TestCommaMeansAListOnlyIfNoStreamHasThatName(t *testing.T) {
 	t.Parallel()
 	tm := newTeam(t, "A", "B", "A,B")
-	create := &StreamSettings{}
+	create := &StreamSettings{Subjects: []string{"b.x", "new.>"}}
 	for name, c := range map[string]struct {
 		options Options
 		isList  bool
@@ -53,9 +53,10 @@ func TestCommaMeansAListOnlyIfNoStreamHasThatName(t *testing.T) {
 		"no mapping":          {Options{Stream: "B,A"}, false},
 		"name to be created":  {Options{Stream: "X,Y", Foreign: true, Create: create}, false},
 		"list despite create": {Options{Stream: "X,B", Foreign: true, Create: create}, true},
-		"only a comma":        {Options{Stream: ",", Foreign: true}, false},
-		"known list":          {Options{Stream: "A,B", Foreign: true, Known: stream.Position{Stream: "A,B", Created: stream.MergedCreated}}, true},
-		"known name":          {Options{Stream: "X,Y", Foreign: true, Known: stream.Position{Stream: "X,Y", Created: fakeCreated}}, false},
+		"name with the name of an unrelated stream": {Options{Stream: "X,A", Foreign: true, Create: create}, false},
+		"only a comma": {Options{Stream: ",", Foreign: true}, false},
+		"known list":   {Options{Stream: "A,B", Foreign: true, Known: stream.Position{Stream: "A,B", Created: stream.MergedCreated}}, true},
+		"known name":   {Options{Stream: "X,Y", Foreign: true, Known: stream.Position{Stream: "X,Y", Created: fakeCreated}}, false},
 	} {
 		r, err := NewReader(t.Context(), tm.nc, c.options)
 		require.NoError(t, err, name)

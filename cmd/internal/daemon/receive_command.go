@@ -98,7 +98,7 @@ func refuseStreamList(ctx context.Context, nc *nats.Conn, o jetstream.Options, f
 		return
 	}
 	for ctx.Err() == nil {
-		isList, err := source.IsList(ctx, true)
+		isList, err := source.IsList(ctx, ">") // If none of the streams exists, an exporter may yet create the name.
 		if isList {
 			fail(fmt.Errorf("the receiver cannot publish to the list --nats.stream=%s; name the one stream that stores %s", o.Stream, o.Subjects[0]))
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -84,7 +85,7 @@ func TestChartPodCountsWithAMapping(t *testing.T) {
 	})
 }
 
-func TestChartReadsAListOfStreamsWithoutCreatingIt(t *testing.T) {
+func TestChartReadsAListOfStreamsAndCreatesNoStreamForAYAMLList(t *testing.T) {
 	documented := regexp.MustCompile(`--set '(nats\.stream=.*?)'`).FindStringSubmatch(read(t, chart+"/README.md"))
 	require.NotNil(t, documented, "the chart's README must show how to set a list")
 	for name, setting := range map[string]string{
@@ -95,7 +96,8 @@ func TestChartReadsAListOfStreamsWithoutCreatingIt(t *testing.T) {
 			objects, notes := renderWithNotes(t, `{mapping: ., nats: {subjects: ["support.>"]}}`, "--set="+setting)
 			exporter := container(t, objects)
 			assert.Contains(t, list(exporter["env"]), manifest{"name": "BOT_EXPORTER_NATS_STREAM", "value": "ASSISTANT,DESK,SURVEY"})
-			assert.NotContains(t, arguments(t, exporter), "--nats.create-stream")
+			mayBeOneStream := name == "string with commas" // which earlier releases of the chart created
+			assert.Equal(t, mayBeOneStream, slices.Contains(arguments(t, exporter), "--nats.create-stream"))
 			assert.Contains(t, notes, " to read ASSISTANT,DESK,SURVEY from ")
 		})
 	}

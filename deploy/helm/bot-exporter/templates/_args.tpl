@@ -24,8 +24,8 @@ because the exporter rejects most repeated flags. */}}
 - {{ printf "--nats.partition-prefix=%s" $v.nats.partitionPrefix | quote }}
 {{- end }}
 {{- /* With a mapping, the exporter can create a stream only if it is given the subjects. If it starts before the streams of a list
-exist, it would create one stream with the whole list as its name. */}}
-{{- $isList := join "," $v.nats.stream | contains "," }}
+exist, it would create one stream with the whole list as its name. A string with a comma can be the name of one stream. */}}
+{{- $isList := kindIs "slice" $v.nats.stream }}
 {{- $canCreateForMapping := and (include "bot-exporter.subjects" .) (not $isList) }}
 {{- if and $v.nats.createStream (or (not $v.mapping) $canCreateForMapping) }}
 - --nats.create-stream
