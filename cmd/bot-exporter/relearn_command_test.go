@@ -24,10 +24,11 @@ import (
 )
 
 // changingBots returns the chats of three bots. The handover rate of shop and bank rises from 10% to 40% on day 26, and to
-// 90% on day 28. The bot old is discontinued on day 26.
+// 90% on day 28, a Saturday. The bot old is discontinued on day 26.
 func changingBots(t *testing.T) *dayScenario {
 	p := newFutureDays(t)
 	p.messages = nil
+	p.earlier -= int(time.Saturday - p.day(28).Weekday())
 	for chat, at := 0, p.day(22); at.Before(p.day(29)); chat, at = chat+1, at.Add(2*time.Minute) {
 		bots, tenths := []string{"shop", "bank"}, 9
 		if at.Before(p.day(26)) {

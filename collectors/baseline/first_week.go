@@ -34,6 +34,13 @@ func withoutFirstWeekend(days []lesson) []lesson {
 
 func isWeekend(l lesson) bool { return !isMidweek(l.number) }
 
+// isWeekendHour reports whether an hour lies on a Saturday or a Sunday, before the first help desks begin their week.
+func isWeekendHour(hour int64) bool {
+	const mondayInNewZealand = 19 // the hour of a Sunday
+	weekday := weekdayOf(hour / hoursPerDay)
+	return weekday == time.Saturday || weekday == time.Sunday && hour%hoursPerDay < mondayInNewZealand
+}
+
 // openingRate returns the highest rate that the opening of a help desk can explain in an hour of the day with the given
 // number. It is 0 once that hour has been seen on a working day.
 func openingRate(days []lesson, number int64, hour int, rates *rhythm) float64 {

@@ -85,19 +85,65 @@ func TestLuckyFirstDaysOfASmallBotAreNotKept(t *testing.T) {
 	assert.False(t, s.HasHadIncident(0))
 }
 
+// officeBot returns the traffic of a bot that hands over only in office hours. The offset of its time zone is in hours.
+func officeBot(born, offset int) func(hour int) (int, float64) {
+	return func(hour int) (int, float64) {
+		local := hour + offset
+		switch {
+		case hour < born:
+			return 0, 0
+		case local/24%7 < 5 && local%24 >= 8 && local%24 < 18:
+			return 60, 0.8
+		}
+		return 20, 0.02
+	}
+}
+
 func TestHelpDeskMayOpenAfterALaunchAtAnyTime(t *testing.T) {
 	for born := 0; born < hoursPerWeek; born += 11 {
-		l := live(t, born+9*24, func(hour int) (int, float64) {
-			switch {
-			case hour < born:
-				return 0, 0
-			case hour/24%7 < 5 && hour%24 >= 8 && hour%24 < 18:
-				return 60, 0.8
-			}
-			return 20, 0.02
-		})
+		l := live(t, born+9*24, officeBot(born, 0))
 		assert.NotContains(t, l.incident, true, "launch in hour %d", born)
 		assert.NotContains(t, l.applies, true, "launch in hour %d", born)
+	}
+}
+
+// Hours since the start of a Monday.
+const friday, saturday, sunday = 4 * 24, 5 * 24, 6 * 24
+
+func TestOfficeHoursThatFallOnAWeekendInUTCOpenNoIncident(t *testing.T) {
+	for zone, offset := range map[string]int{"Auckland": 13, "Sydney": 10, "Los Angeles": -8} {
+		for _, born := range []int{friday + 10, saturday + 10} {
+			l := live(t, born+5*24, officeBot(born, offset))
+			assert.NotContains(t, l.incident, true, "launch in %s in hour %d", zone, born)
+		}
+	}
+}
+
+func TestRiseInTheFirstWeekendIsFoundAndNotLearned(t *testing.T) {
+	for name, c := range map[string]struct {
+		born, rise    int
+		before, after float64
+	}{
+		"5% to 60% on Saturday":        {friday + 9, saturday + 8, 0.05, 0.6},
+		"25% to 70% on Saturday":       {friday + 9, saturday + 8, 0.25, 0.7},
+		"40% to 90% on Saturday":       {friday + 9, saturday + 8, 0.4, 0.9},
+		"on Sunday":                    {friday + 9, sunday + 10, 0.05, 0.6},
+		"after a launch on Saturday":   {saturday + 9, sunday + 10, 0.05, 0.6},
+		"after a launch late Thursday": {friday - 4, saturday + 8, 0.05, 0.6},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := live(t, c.rise+3*24, func(hour int) (int, float64) {
+				switch {
+				case hour < c.born:
+					return 0, 0
+				case hour < c.rise:
+					return 42, c.before
+				}
+				return 42, c.after
+			})
+			assert.NotContains(t, l.incident[:c.rise], true)
+			assert.NotContains(t, l.incident[c.rise+6:], false)
+		})
 	}
 }
 

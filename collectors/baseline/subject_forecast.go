@@ -64,6 +64,9 @@ func (s *Subject) usual() (_ usual, known bool) {
 	if !f.known || s.HasOpenIncident() {
 		return u, f.known
 	}
+	if isWeekendHour(s.profile.hour) { // few help desks open for the first time then, and an excused rise would become usual
+		u.opening = 0
+	}
 	if s.profile.mayBeLaunching() {
 		const launchTolerance = 0.35 // share of the way to the worst value
 		u.opening = 1
