@@ -4,7 +4,8 @@
 // A [Profile] forecasts the usual value from up to four weeks of hourly totals. It leaves out outlying
 // days by their distance from the median, and estimates the overdispersion within a day and the
 // variance between days. It also leaves out a pilot before a launch, and doubts its first week. See pilot.go,
-// first_week.go and bad_start.go. The quiet hours after a weekly closing time are pooled in closing_time.go.
+// first_week.go and bad_start.go. The quiet hours after a weekly closing time are pooled in closing_time.go, and
+// trickle.go excuses those that are too quiet to learn.
 //
 // A [Monitor] compares the observations of each minute with that forecast:
 //

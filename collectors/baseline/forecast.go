@@ -46,6 +46,7 @@ type forecast struct {
 	from, until int64   // the hours that it was learned from
 	days        int     // with observations in that time
 	size        float64 // observations on the ordinary days among them
+	perHour     float64 // the same observations, per hour
 	rate        float64 // the average of those observations, as a share of the scale
 	pilotDays   int     // the earlier days that it leaves out
 	launch      launchSigns
@@ -101,6 +102,7 @@ func (p *Profile) newForecast(past []day) *forecast {
 
 	f := &forecast{
 		known: true, from: days[0].number * hoursPerDay, days: len(days), size: all.size, rate: all.rate(),
+		perHour:   all.size / float64(len(ordinary)*hoursPerDay),
 		pilotDays: len(lessons) - len(days), launch: p.spec.launchSignsAfter(days),
 	}
 	unit := scale.Worst - scale.Best

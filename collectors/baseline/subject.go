@@ -159,7 +159,8 @@ func (s *Subject) judge() (opened bool) {
 		switch test {
 		case Worse:
 			if !usual.hides(&s.detectors[i].incident) {
-				s.detectors[i].watchShift(&latest, late, s.spec, s.isClosedDesk)
+				tested := s.excuseTrickle(latest)
+				s.detectors[i].watchShift(&tested, late, s.spec, s.isClosedDesk)
 			}
 			opened = s.watchWorsenings(latest, late, &usual)
 		case Better:

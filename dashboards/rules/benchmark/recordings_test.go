@@ -20,12 +20,17 @@ const scoreColumn = "score"
 
 // A recording is a column of FILE.csv.gz, which has a header and a row for each chat. The first column is the
 // minute since the start of a Monday. The score column holds ratings. In any other column, 1 stands for a handover.
-type recording struct{ file, column string }
+type recording struct {
+	file, column string
+	maxAlerts    int // without a planted incident
+}
 
 var recordings = []recording{
-	{"bank-winter", "long"}, {"bank-winter", "stocks"}, {"bank-winter", "prospect"}, {"bank-winter", "queued"},
-	{"bank-october", "long"}, {"bank-october", "stocks"}, {"bank-october", "prospect"}, {"bank-october", "queued"},
-	{"ratings-gojek", scoreColumn}, {"ratings-uber", scoreColumn}, {"ratings-duolingo", scoreColumn},
+	{"bank-winter", "long", 0}, {"bank-winter", "stocks", 1}, {"bank-winter", "queued", 1},
+	// Three alerts belong to a rise that lasts five days. In the others, a dozen calls in a row look like a total failure.
+	{"bank-winter", "prospect", 6},
+	{"bank-october", "long", 0}, {"bank-october", "stocks", 0}, {"bank-october", "queued", 1}, {"bank-october", "prospect", 1},
+	{"ratings-gojek", scoreColumn, 0}, {"ratings-uber", scoreColumn, 0}, {"ratings-duolingo", scoreColumn, 0},
 }
 
 type recordedChat struct{ minute, value int }
@@ -34,15 +39,16 @@ func TestRecordingsAreQuietUntilAnIncidentIsPlanted(t *testing.T) {
 	if !fullRun || recordingsDir == "" {
 		t.Skip("CHECK_ALERTS or ALERT_RECORDINGS is not set")
 	}
-	table := "| Recording | Notifications without an incident | Incident | Incident a week earlier |\n| --- | ---: | --- | --- |\n"
+	table := "| Recording | Alerts without an incident | Incident | Incident a week earlier |\n| --- | ---: | --- | --- |\n"
 	var ran, total, planted, inTime int
 	for _, r := range recordings {
 		name := r.file + "-" + r.column
 		t.Run(name, func(t *testing.T) {
-			alarms, verdicts := r.measure(t)
+			healthy, verdicts := r.measure(t)
+			assert.LessOrEqual(t, len(healthy.names), r.maxAlerts, "alerts without a planted incident")
 			ran++
-			total += alarms
-			table += fmt.Sprintf("| %s | %d", name, alarms)
+			total += healthy.alarms
+			table += fmt.Sprintf("| %s | %d", name, len(healthy.names))
 			for _, v := range verdicts {
 				table += " | " + strings.Join(v.findings, ", ")
 				planted++
@@ -54,15 +60,15 @@ func TestRecordingsAreQuietUntilAnIncidentIsPlanted(t *testing.T) {
 		})
 	}
 	fmt.Printf("\n%s\nThe recordings cause %d notifications, and %d of %d incidents are notified in time.\n\n", table, total, inTime, planted)
-	assert.LessOrEqual(t, total, 18, "notifications without an incident")
+	assert.LessOrEqual(t, total, 15, "notifications without an incident")
 	if ran == len(recordings) {
 		// The goal is 18, but ordinary days of the queued series are as bad as the incidents, and gojek has few ratings.
-		assert.GreaterOrEqual(t, inTime, 15, "incidents that are notified in time")
+		assert.GreaterOrEqual(t, inTime, 16, "incidents that are notified in time")
 	}
 }
 
-// measure counts the alarms after the recording's first week. It then plants an incident on each of two late Tuesdays.
-func (r recording) measure(t *testing.T) (alarms int, verdicts []verdict) {
+// measure collects the notifications after the recording's first week. It then plants an incident on each of two late Tuesdays.
+func (r recording) measure(t *testing.T) (healthy inbox, verdicts []verdict) {
 	chats := r.read(t)
 	firstDay := chats[0].minute/day + 1
 	lastDay := chats[len(chats)-1].minute / day
@@ -75,7 +81,7 @@ func (r recording) measure(t *testing.T) (alarms int, verdicts []verdict) {
 	s.prepare(t)
 	s.monitoring.evaluationInterval = s.monitoring.scrapeInterval
 	replay := func(random *rand.Rand, _ float64) *activity { return r.replay(random, chats, s) }
-	alarms = s.watch(t, size, 0, replay).alarms
+	healthy = s.watch(t, size, 0, replay)
 
 	lastTuesday := (lastDay-3)/7*7 + 1
 	for _, incidentDay := range []int{lastTuesday, lastTuesday - 7} {
@@ -90,7 +96,7 @@ func (r recording) measure(t *testing.T) (alarms int, verdicts []verdict) {
 		}
 		verdicts = append(verdicts, s.judgeIncident(bots, 3*hour))
 	}
-	return alarms, verdicts
+	return healthy, verdicts
 }
 
 // replay counts the chats. During the situation's incident, 40% of them get a handover or a rating of 1.

@@ -77,6 +77,7 @@ var circumstances = []circumstance{
 	{name: "Open incident", milder: period{outage.from - 5*day, outage.from}},
 	{name: "Young", changes: with(pilot(outage.from-4*day, 0))},
 	{name: "Office hours", changes: with(officeDesk)},
+	{name: "Trickle at night", changes: with(officeDesk, trickleWhileClosed)},
 	{name: "Overnight queue", changes: with(officeDesk, queue(day, 1), onWhatsApp)},
 	{name: "Day after an LLM outage", changes: with(onWhatsApp, func(w *world) { w.apologizes = true },
 		during(lasting(outage.from-16*hour, 4*hour), llmErrorRate(0.9)))},
@@ -123,6 +124,14 @@ func acceptedShare(share float64) change { return func(w *world) { w.accepted *=
 func closedOnTuesdayEvenings(w *world) {
 	if lasting(day+18*hour, 6*hour).contains(w.minute % week) {
 		trafficTimes(0.2)(w)
+		w.handovers = 1
+	}
+}
+
+// trickleWhileClosed must follow officeDesk.
+func trickleWhileClosed(w *world) {
+	if w.accepted == 0 {
+		trafficTimes(0.015)(w)
 		w.handovers = 1
 	}
 }
