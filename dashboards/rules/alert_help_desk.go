@@ -58,7 +58,7 @@ func (d deskHours) unlessWorking(sel selection, a *Alert, s Share) {
 	lately := (a.period + day).window()
 	wasClosed := acceptances.series(sel.scope, collectors.ThresholdApplies).EachOver("min_over_time", lately).Where("==", 0)
 	// A bad time must be forgotten before its alert is. The rate is also 0 without requests.
-	missedMost := accepted.EachOver("min_over_time", (a.period+day/2).window()).Where(">", 0).Where("<", round(1-s.Above))
+	missedMost := sel.lowestOutsideHolidays(accepted, a.period+day/2).Where(">", 0).Where("<", round(1-s.Above))
 	deskAlerts := sel.firing(waitLong, unanswered, "BotEventsMissing").Is(alertModule, "handover").Is(alertSeverity, s.Severity)
 	isExcused := wasClosed.Unless(missedMost).Or(deskAlerts.EachOver("last_over_time", lately))
 	a.Expr = a.Expr.Unless(works.And(isExcused, sel.perBot()...), sel.perBot()...)

@@ -18,6 +18,22 @@ func (b *builder) onHoliday(ago Duration) promql.Expr {
 	return promql.Union(days...)
 }
 
+// unlessOnHoliday mutes a rule during the holidays.
+func (b *builder) unlessOnHoliday(e promql.Expr) promql.Expr {
+	if len(b.cfg.Holidays) == 0 {
+		return e
+	}
+	return e.UnlessAny(b.onHoliday(0))
+}
+
+// lowestOutsideHolidays returns the lowest value of each series in a window, without the values on holidays.
+func (b *builder) lowestOutsideHolidays(s promql.Selector, w Duration) promql.Expr {
+	if len(b.cfg.Holidays) == 0 {
+		return s.EachOver("min_over_time", w.window())
+	}
+	return b.unlessOnHoliday(s.Each()).Over("min_over_time", w.window(), (15 * minute).window())
+}
+
 // unlessHoliday mutes a rule during the holidays, and while its window reaches into one of them.
 func (b *builder) unlessHoliday(e promql.Expr, w Duration) promql.Expr {
 	if len(b.cfg.Holidays) == 0 {

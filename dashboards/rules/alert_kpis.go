@@ -67,7 +67,8 @@ func kpiAlerts() []alertSpec {
 			}
 			e := sel.withMinCount(long, collectors.Takeovers.Numerator, w, 0, few)
 			e = e.Unless(anyAccepted(w), sel.perBot()...).And(anyAccepted(6*hour), sel.perBot()...)
-			return e.And(sel.minCountAround(accepted, w, day).Where(">", 0)).Unless(sel.minCountAround(accepted, w, week).Where("==", 0))
+			e = e.And(sel.minCountAround(accepted, w, day).Where(">", 0)).Unless(sel.minCountAround(accepted, w, week).Where("==", 0))
+			return sel.unlessOnHoliday(e) // the desk may close early
 		}, Alert{
 			Window: "now", KeepFiring: hour, // the number of recent requests varies
 			comment: "The offsets check that agents were on duty within 90 minutes of this time yesterday and last week.",

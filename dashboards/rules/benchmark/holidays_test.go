@@ -66,3 +66,38 @@ func TestListedHolidayIsQuietButHidesNoLaterFailure(t *testing.T) {
 		})
 	}
 }
+
+// The desk closes at 13:00 on a Thursday, and opens again on Monday.
+func TestListedHalfDayIsQuietButHidesNoLaterFailure(t *testing.T) {
+	listed := days(17, 20)
+	closesEarly := during(period{listed.from + 13*hour, listed.until}, acceptedShare(0))
+	tuesdayAfternoon := lasting(22*day+12*hour, 6*hour)
+	for name, c := range testutil.SampleMap(1, map[string]struct {
+		changes []change
+		alert   string // empty if no alert may fire
+		within  period
+	}{
+		"requests wait":           {},
+		"requests expire":         {changes: with(queue(30, 2))},
+		"requests wait for a day": {changes: with(queue(day, 2), onWhatsApp)},
+		"the desk stays closed":   {with(during(from(listed.until), acceptedShare(0))), "BotEventsMissing", lasting(21*day+8*hour, 6*hour)},
+		"the desk fails later":    {with(during(tuesdayAfternoon, acceptedShare(0))), "BotHandoverWaitLong", tuesdayAfternoon},
+		"it then misses most":     {with(during(from(listed.until), acceptedShare(0.3))), "BotHandoverUnanswered", days(21, 22)},
+	}) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			m := monitoring{rules: loadConfiguredRules(t, deskAlerts, listHolidays(listed)), scrapeInterval: 4, evaluationInterval: 4}
+			watched := days(17, 23)
+			changes := append(with(handoverRate(0.4), officeDesk, closesEarly), c.changes...)
+			history := m.scrapeFullBot(newRandom(9, 0), 400, days(4, 23), changes)
+			first := firstNotifications(notify(t, m.evaluate(t, history, watched).Alerts(), watched))
+			if c.alert == "" {
+				assert.Empty(t, describeAlerts(first))
+				return
+			}
+			require.NotEmpty(t, first)
+			assert.Equal(t, c.alert, first[0].alert.Name)
+			assert.True(t, c.within.contains(first[0].minute), describeAlerts(first))
+		})
+	}
+}
