@@ -94,6 +94,9 @@ func (s *sample) rest(causes []candidate, from int) *Group {
 			matching[period] = matching[period].plus(s.tallyOf(i))
 			continue
 		}
+		if s.mayMatchAny(causes, &s.cases[i]) {
+			continue
+		}
 		rest[period] = rest[period].plus(s.tallyOf(i))
 		shown.add(s.cases[i].bad)
 	}
@@ -108,22 +111,23 @@ func (s *sample) rest(causes []candidate, from int) *Group {
 // ruledOut returns the dimensions in which no single value can account for a rise that began at the given index, because the cases
 // without that value are clearly worse too. A dimension of which the cases say nothing is not ruled out.
 func (s *sample) ruledOut(from int) (list []chats.Dimension) {
-	now, allNow := s.count(from, len(s.cases), nil)
-	before, allBefore := s.count(0, from, nil)
-	scores := map[chats.Dimension][]float64{}
-	for n, value := range s.values {
-		if now[n].all == 0 {
-			continue
-		}
-		others := allNow.minus(now[n])
-		usual := allBefore.minus(before[n])
-		if usual.all < minCases {
-			usual = allBefore
-		}
-		scores[value.Dimension] = append(scores[value.Dimension], excessScore(minOddsRatio, others, usual, others, usual))
-	}
 	for _, dimension := range []chats.Dimension{chats.Segment, chats.Topic, chats.Tool, chats.Model} {
-		if scores[dimension] != nil && slices.Min(scores[dimension]) >= minContrastScore {
+		isKnown := func(in *judgedCase) bool { return !s.hides(in, dimension) }
+		now, allNow := s.count(from, len(s.cases), isKnown)
+		before, allBefore := s.count(0, from, isKnown)
+		var scores []float64
+		for n, value := range s.values {
+			if value.Dimension != dimension || now[n].all == 0 {
+				continue
+			}
+			others := allNow.minus(now[n])
+			usual := allBefore.minus(before[n])
+			if usual.all < minCases {
+				usual = allBefore
+			}
+			scores = append(scores, excessScore(minOddsRatio, others, usual, others, usual))
+		}
+		if scores != nil && slices.Min(scores) >= minContrastScore {
 			list = append(list, dimension)
 		}
 	}

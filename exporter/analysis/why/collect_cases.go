@@ -40,6 +40,7 @@ type origin struct {
 
 	route      *factorSet // see routeOf
 	hasRequest bool       // the chat has a handover request
+	lacksChat  bool       // the cases are ratings of a chat that was not read
 }
 
 // factorSet is shared by all cases that have the same attributes.
@@ -140,6 +141,7 @@ func (c *Cases) add(record *chats.Record, until time.Time) {
 	from := &origin{
 		ID: record.ID, User: record.User, bot: record.Values[0], segment: record.SegmentOfEvents,
 		sources: c.sources.observe(c.Reader, record), route: c.routeOf(record), hasRequest: record.RequestedAt != 0,
+		lacksChat: q.ratings && !record.IsChat(),
 	}
 	if q.measure.PerChat.Denominator.OfEnd != nil {
 		from.segment = record.Segment

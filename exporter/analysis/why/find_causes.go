@@ -64,7 +64,7 @@ func (s *sample) search(from time.Time) (f finding) {
 func (s *sample) addCauses(f *finding, first candidate, from int) {
 	f.causes = []candidate{first}
 	explained := []candidate{first}
-	keep := func(in *judgedCase) bool { return !matchesAny(explained, in) }
+	keep := func(in *judgedCase) bool { return !s.mayMatchAny(explained, in) }
 	for len(f.causes) < maxCauses && len(explained) < 2*maxCauses {
 		c := s.bestCandidate(from, keep)
 		if c.factors == nil {

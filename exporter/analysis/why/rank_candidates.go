@@ -130,9 +130,9 @@ func (s *sample) attributeScore(n int, now, before tally, all totals) (score flo
 	return score
 }
 
-// bestCandidate returns the attribute or combination of attributes that best explains the failures
+// rankCandidates returns the attribute or combination of attributes that best explains the failures
 // in s.cases[from:]. It returns a zero candidate if no explanation is statistically significant.
-func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate {
+func (s *sample) rankCandidates(from int, keep func(*judgedCase) bool) candidate {
 	now, allNow := s.count(from, len(s.cases), keep)
 	before, allBefore := s.count(0, from, keep)
 	all := newTotals(allNow, allBefore)
