@@ -50,7 +50,7 @@ func (s *sample) explainedChannels(c candidate, from int, isOnlyProblem bool) (n
 // causeIn returns the strongest specific cause that explains a channel, or nil if there is none.
 func (a *Answer) causeIn(channel string) *Cause {
 	for i := range a.Causes {
-		if c := &a.Causes[i]; c.Values.isSpecific() && !c.found.isNarrow && slices.Contains(c.channels, channel) {
+		if c := &a.Causes[i]; (c.Values.isSpecific() || c.OneUser) && !c.found.isNarrow && slices.Contains(c.channels, channel) {
 			return c
 		}
 	}

@@ -11,10 +11,17 @@ import (
 // TimeLayout is the format of the times in an answer.
 const TimeLayout = "2006-01-02 15:04 MST"
 
+// oneUser is the name of a Cause with OneUser.
+const oneUser = "one user"
+
 // DescribeCause returns a heading for a cause, followed by indented lines with its figures.
 func DescribeCause(question *Question, c *Cause, onlySegments bool) []string {
 	if c.Separate != nil {
 		question = c.Separate.Question
+	}
+	if c.OneUser {
+		rate := question.Describe(c.Percent(), "that user's "+CountCases(c.All, question.Cases))
+		return []string{fmt.Sprintf("Likely cause: %s (%s)", oneUser, c.Values), "  " + rate + "."}
 	}
 	heading := "Likely cause: " + c.Values.String() + c.qualifier()
 	cases := "matching " + question.Cases

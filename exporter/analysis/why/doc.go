@@ -14,6 +14,7 @@
 //   - If that finds nothing, a new version is compared with the versions that ran at the same time (compare_releases.go).
 //   - If nothing stands out, a release is named if the problem began with it (full_releases.go). An attribute that every chat has is
 //     never named (universal_attributes.go).
+//   - One user is named if that user's chats make up most of the rise (single_user.go).
 //   - If the start is given, each channel that no cause explains is also searched alone (channel_causes.go).
 //   - Summarize reduces the answer to the cause of one channel, for notifications (summary.go).
 //   - A fall in traffic has no bad cases, so it is compared with earlier days instead (missing_chats.go).

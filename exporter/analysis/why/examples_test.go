@@ -167,6 +167,9 @@ func describeAnswer(a *Answer) string {
 	}
 	for _, c := range a.Causes {
 		add("cause [%s]: %v to %v, %d expected cases, %d examples", c.Values, c.Before, c.Share, c.ExpectedCases, len(c.Chats))
+		if c.OneUser {
+			add("one user")
+		}
 		if c.RuledOut != nil {
 			add("ruled out: %v", c.RuledOut)
 		}

@@ -72,24 +72,35 @@ func (c *Cases) explainItems(from, until time.Time) Answer {
 // explainCases tries the criteria of a question in turn. It returns the first answer that has a cause, or else the first answer. A problem
 // has ended only if no other criterion finds a cause after the end, because replies can be far faster again and still be too slow.
 func (c *Cases) explainCases(q *Question, cases []judgedCase, from, until time.Time) (best Answer) {
+	var chosen criterion
 	for i, criterion := range q.criteria(baselineAmounts(cases, from)) {
-		for j := range cases {
-			cases[j].bad = criterion.fails(cases[j].amount)
-		}
+		criterion.mark(cases)
 		a := c.compareAcrossGaps(cases, from, until)
 		a.Question = new(*q)
 		a.Question.predicate = criterion.predicate
 		switch {
 		case i == 0, a.Causes != nil && best.Causes == nil:
-			best = a
 		case a.Causes != nil && (a.follows(&best) || c.compare(cases, best.Ended, until).Causes != nil):
-			best = a
+		default:
+			continue
 		}
+		best = a
+		chosen = criterion
 		if best.Causes != nil && best.Ended.IsZero() {
 			break
 		}
 	}
+	if !c.isOneOfMany {
+		chosen.mark(cases)
+		c.blameUser(&best, cases, from, until)
+	}
 	return best
+}
+
+func (c criterion) mark(cases []judgedCase) {
+	for i := range cases {
+		cases[i].bad = c.fails(cases[i].amount)
+	}
 }
 
 // baselineAmounts returns the amounts of the cases before from or, if there are none, of the older half of the cases.

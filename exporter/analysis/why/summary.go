@@ -37,6 +37,9 @@ func (c *Cases) Summarize(channel string, since, until time.Time) incident.Cause
 	if cause == nil {
 		return incident.Cause{}
 	}
+	if cause.OneUser {
+		return incident.Cause{Name: oneUser, Evidence: a.evidenceFor(cause)}
+	}
 	if !cause.Values.isSpecific() {
 		cause.Values = nil
 	}

@@ -72,7 +72,7 @@ func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
 				c.Reply = `,"fallback":true`
 			}
 			c.User = choose(strings.Contains(c.Fields, "billing"), "kiosk-7", c.User)
-		}, exitUndecided, "One user ID has many of these chats", "less weight"},
+		}, exitUndecided, "One user ID has many of these chats", "Likely cause: one user"},
 		"one topic gets slower": {func(c *analysistest.ScriptedChat) {
 			if billing(c) {
 				c.Latency = 8 * time.Second

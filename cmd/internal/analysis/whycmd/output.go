@@ -227,6 +227,8 @@ func printAnswer(out io.Writer, question *why.Question, a why.Answer, next advic
 		lines = append(lines, "", step)
 	}
 	switch {
+	case len(a.Causes) == 1 && a.Causes[0].OneUser:
+		lines = append(lines, "", "Check whether that user is a program, such as a mailbox with automatic replies, or an ID that people share.")
 	case a.Causes != nil && question.ServiceDesk:
 		lines = append(lines, "", "Check the service desk: whether enough human agents are on duty, and whether the requests reach them.")
 	case widespread && next.onlySegments: // a step has already suggested a command

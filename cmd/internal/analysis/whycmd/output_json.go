@@ -94,6 +94,7 @@ type causeJSON struct {
 	ExpectedTotal *int          `json:"expected_total"` // set if the cause is a growth in traffic
 	ExampleChats  []exampleJSON `json:"example_chats"`
 	ByTime        bool          `json:"by_time,omitempty"`
+	OneUser       bool          `json:"one_user,omitempty"`
 	// These fields are present only if the cause was found by searching one channel alone.
 	Description string     `json:"description,omitempty"`
 	Since       *time.Time `json:"since,omitempty"`
@@ -125,7 +126,7 @@ func (r *result) writeJSON(out io.Writer) error {
 	for i := range r.Causes {
 		c := &r.Causes[i]
 		cause := causeJSON{
-			Attributes: c.Values.Names(), Widespread: c.Values == nil, ByTime: c.ByTime,
+			Attributes: c.Values.Names(), Widespread: c.Values == nil, ByTime: c.ByTime, OneUser: c.OneUser,
 			Current: newShareJSON(c.Share), Before: newShareJSON(c.Before), ExampleChats: r.examplesJSON(c.Chats),
 		}
 		if own := c.Separate; own != nil {

@@ -197,3 +197,24 @@ func TestInconclusiveAnswerAboutAChannelSuggestsAllChannels(t *testing.T) {
 	require.NotContains(t, text(""), hint)
 	require.Contains(t, text(""), "see the runbook for the BotCSATDropped alert.")
 }
+
+func TestWhyPrintsOneUserAsACause(t *testing.T) {
+	r := fullResult(t)
+	web := why.Attributes{{Dimension: chats.Channel, Name: "web"}}
+	cause := why.Cause{OneUser: true, Values: web, Share: why.Share{Bad: 40, All: 50}, Chats: []string{"a"}}
+	r.Investigation = why.Investigation{Answer: why.Answer{Since: r.Since, Now: r.Now, Before: r.Before, Causes: []why.Cause{cause}}}
+	r.link = ""
+	var text, document strings.Builder
+	require.NoError(t, r.writeText(&text))
+	require.Equal(t, `Since 2025-12-03 17:00 JST, 30% of 200 chats were abandoned, compared with 10% before.
+
+Likely cause: one user (channel "web")
+  80% of that user's 50 chats were abandoned.
+  Example chats: a
+
+Check whether that user is a program, such as a mailbox with automatic replies, or an ID that people share.
+`, text.String())
+	require.NoError(t, r.writeJSON(&document))
+	require.Contains(t, document.String(), `"one_user": true`)
+	require.Contains(t, document.String(), `"widespread": false`)
+}
