@@ -105,6 +105,33 @@ func TestSmoothingMenuOffersWindowsOfSeveralDays(t *testing.T) {
 	assert.Subset(t, strings.Split(*menu.Query.String, ","), []string{"3h", "3d", "7d"})
 }
 
+func TestSmoothingMenuKeepsTheWindowsOfReleasedLinks(t *testing.T) {
+	menu := new(board).smoothingMenu()
+	assert.Subset(t, strings.Split(*menu.Query.String, ","), []string{"15m", "30m", "45m", "50m"})
+}
+
+func TestNoLinkSelectsAWindowBelowAnHour(t *testing.T) {
+	views := rules.IncidentViews()
+	for _, a := range rules.AlertRules(rules.Defaults()) {
+		views = append(views, a.View())
+	}
+	for _, view := range views {
+		if view.Window > 0 {
+			assert.GreaterOrEqual(t, time.Duration(view.Window), time.Hour, view)
+		}
+	}
+}
+
+// VictoriaMetrics rejects a subquery with more than 100,000 points, and the variable would then keep its last value.
+func TestVariablesHaveShortQueriesThatDoNotGrowWithTheRange(t *testing.T) {
+	for _, d := range allDashboards(t) {
+		for _, v := range d.Classic.Templating.List {
+			assert.NotContains(t, *v.Query.String, "[$__range:", "%s: %s", d.UID, v.Name)
+			assert.LessOrEqual(t, len(*v.Query.String), 1130, "%s: %s", d.UID, v.Name)
+		}
+	}
+}
+
 // Grafana sorts a column by the texts in the query's result.
 func TestAlertListSortsInfoLast(t *testing.T) {
 	var h promtest.History

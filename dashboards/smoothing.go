@@ -15,7 +15,8 @@ import (
 )
 
 // The trailing window of trends is the choice under "Smoothing". For "auto", it grows with the time range, unless the link of an
-// alert has named an incident. The window then suits that incident: short for a sudden incident, and long for a slow one.
+// alert has named an incident. The window then suits that incident, until the user zooms out: an hour for a sudden incident, and
+// up to a day for a slow one.
 
 // autoSmoothingValue is the value of the option "auto". Like autoCompare, it is a valid duration with an unusual spelling.
 const autoSmoothingValue = "3h0m"
@@ -34,13 +35,19 @@ func (b *board) addSmoothingVariables() {
 	b.addVariable(b.trailingVariable())
 }
 
+// fixedWindows are in the menu whichever alerts exist. The links of older releases select the windows below an hour.
+var fixedWindows = []time.Duration{15 * time.Minute, 30 * time.Minute, 45 * time.Minute, 50 * time.Minute, 3 * time.Hour, 3 * day, 7 * day}
+
 // smoothingMenu includes the window of every alert's link, because Grafana before 11.3 resets a value that is not in the menu.
 func (b *board) smoothingMenu() dashboard.VariableModel {
 	views := rules.IncidentViews()
 	for _, a := range b.alertRules {
 		views = append(views, a.View())
 	}
-	windows := []rules.Duration{rules.Duration(3 * time.Hour), rules.Duration(3 * day), rules.Duration(7 * day)}
+	var windows []rules.Duration
+	for _, w := range fixedWindows {
+		windows = append(windows, rules.Duration(w))
+	}
 	for _, view := range views {
 		if view.Window > 0 {
 			windows = append(windows, view.Window)
@@ -71,25 +78,24 @@ func (b *board) trailingVariable() dashboard.VariableModel {
 }
 
 // incidentWindow returns a series whose label w is the window that [rules.IncidentViews] has for the age of the linked incident,
-// or of its recovery. An incident that is over keeps its last window.
+// or of its recovery. An incident that is over keeps its last window for a week. There is no series if the time range is more
+// than twice as long as the range of the incident's link.
 func (b *board) incidentWindow() promql.Expr {
-	timestamps := func(d *metric.Def) promql.Expr {
-		return b.of(d).Like(collectors.BaselineKPI, "$"+rules.IncidentVariable).Each().Where(">", 0)
+	linked := func(d *metric.Def) promql.Selector {
+		return b.of(d).Like(collectors.BaselineKPI, "$"+rules.IncidentVariable)
 	}
-	age := promql.Time().Sub(timestamps(collectors.IncidentRecovery).Or(timestamps(collectors.IncidentStart)).Max())
-	age = age.Or(age.Over("last_over_time", promql.Range, b.trendResolution))
-	age = age.AtLeastPartOfRange(trendPoints / 2) // a shorter window would skip the data between two points
-
-	hours := age.Div(promql.Number(time.Hour.Seconds())).Func("clamp_min", 0.25)
+	start := linked(collectors.IncidentStart)
+	recovery := linked(collectors.IncidentRecovery)
+	lastChange := recovery.Each().Where(">", 0).Or(start.Each()).Max().Where(">", 0)
+	age := promql.Time().Sub(lastChange)
+	age = age.Or(age.Over("last_over_time", week, b.trendResolution))
+	hours := age.Div(promql.Number(time.Hour.Seconds())).Func("clamp_min", 1)
 	hours = promql.Number(2).Power(hours.Func("log2").Func("floor")).Func("clamp_max", 24)
 
-	// A rarely called tool needs an hour, because its line would otherwise begin only with the incident.
-	calls := b.of(collectors.IncidentObservations).Like(collectors.BaselineKPI, "$"+rules.IncidentVariable).Not(alertTool, "").Each()
-	callsPerSecond := calls.Div(promql.Time().Sub(timestamps(collectors.IncidentStart)))
-	steadyLine := 2 * minTrendCalls / (15 * time.Minute).Seconds() // leaves a margin for chance
-	oneHour := callsPerSecond.Where("<", steadyLine).Aggregate("group", collectors.BaselineKPI)
-	hours = hours.Or(oneHour).Max()
+	sinceStart := promql.Time().Sub(start.EachOver("max_over_time", week).Max())
+	linkRange := sinceStart.Add(promql.Number(time.Duration(rules.IncidentRange).Seconds()))
+	isZoomedIn := linkRange.Compare(">=", promql.RangeLength().Div(promql.Number(2)))
 
 	w := metric.Label{Name: "w"}
-	return hours.CountValues(w).ReplaceLabel(w, w, "([0-9]+)", "${1}h").ReplaceLabel(w, w, "0.25", "15m").ReplaceLabel(w, w, "0.5", "30m")
+	return hours.And(isZoomedIn).CountValues(w).ReplaceLabel(w, w, "(.+)", "${1}h")
 }

@@ -141,7 +141,12 @@ func TestLinkOfTheFirstNotificationShowsTheIncident(t *testing.T) {
 				incident.assertShown(t, lines)
 				if strings.HasSuffix(name, "ErrorsHigh") {
 					line := lines[incident.line]
-					assert.Greater(t, line[len(line)-1].F, 0.1, "the legend ranks the lines, so the line must have risen far above the usual 1%")
+					assert.Greater(t, line[len(line)-1].F, 0.04, "the legend ranks the lines, so the line must have risen far above the usual 1%")
+					highest := line[len(line)-1].F
+					for _, point := range lines[incident.line+" ($outage)"] {
+						highest = max(highest, point.F)
+					}
+					assert.Greater(t, highest, 0.1, "the line or its orange points must show an outage")
 				}
 				page.assertStartIsMarked(t)
 			})

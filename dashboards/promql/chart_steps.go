@@ -1,7 +1,6 @@
 package promql
 
 import (
-	"fmt"
 	"strings"
 	"time"
 )
@@ -43,15 +42,13 @@ func (e Expr) Trailing() Expr {
 	return e
 }
 
+// RangeLength returns the length of the selected time range in seconds.
+func RangeLength() Expr { return Expr{text: RangeSeconds, prec: precAtom, scalar: true} }
+
 // InRangesUpTo returns e if the selected time range is no longer than the limit, and no series otherwise.
 func (e Expr) InRangesUpTo(limit time.Duration) Expr {
 	length := Expr{text: "vector(" + RangeSeconds + ")", prec: precAtom}
 	return e.AndAny(length.Where("<=", limit.Seconds()))
-}
-
-// AtLeastPartOfRange raises a number of seconds to the length of the selected time range, divided by n.
-func (e Expr) AtLeastPartOfRange(n int) Expr {
-	return e.wrap("clamp_min(", fmt.Sprintf(", %s / %d)", RangeSeconds, n))
 }
 
 // ChangeInStep returns how much a counter grew in each step of a chart. Unlike [Selector.Increase],

@@ -8,8 +8,8 @@ const windowParameter = "&var-smoothing="
 // IncidentVariable is the hidden dashboard variable in which the link of an incident names its KPI.
 const IncidentVariable = "incident"
 
-// minChartWindow is the shortest window in which trends find enough samples.
-const minChartWindow = 15 * minute
+// minChartWindow is the shortest window that a link selects. In a shorter window, the lines of a quiet bot would have gaps.
+const minChartWindow = hour
 
 // View holds the length of the time range and the trailing window that a link to a dashboard selects.
 type View struct{ Range, Window Duration }
@@ -31,7 +31,7 @@ func (a *Alert) View() View {
 }
 
 // IncidentViews returns the views for incidents of increasing age. Each view is for twice the age of the previous view.
-// Its window is no longer than that age, because a longer window would flatten the incident.
+// Its window is no longer than that age, because a longer window would flatten the incident. The first view is also for newer incidents.
 func IncidentViews() (list []View) {
 	for age := minChartWindow; age < 14*day; age *= 2 {
 		list = append(list, View{max(IncidentRange, 3*age), min(age, day)})

@@ -170,7 +170,7 @@ func TestDefaultRuleFilesAreSmall(t *testing.T) {
 			}
 		}
 	}
-	assert.LessOrEqual(t, size, 128_100)
+	assert.LessOrEqual(t, size, 128_070)
 	assert.LessOrEqual(t, queries, 95, "queries in templates")
 	assert.LessOrEqual(t, records, 15)
 	assert.LessOrEqual(t, groups, grafanaCloudGroups)

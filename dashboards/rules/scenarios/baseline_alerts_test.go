@@ -82,10 +82,15 @@ func provenWithin(window time.Duration) []scenario {
 	incident := func(rule string, in inputs, c chart) scenario {
 		return scenario{rule: rule, variant: model.Duration(window).String(), lasts: window * 9 / 10, inputs: in, chart: c}
 	}
-	// A rate rises from 3% to 19%, which is below all fixed thresholds.
-	rise := func(rule, labels string, kpi func(hourly, before, during float64) inputs, c chart) scenario {
-		in := kpi(many, 0.03, 0.19).with(usualValue(labels, many, 0.03))
-		return incident(rule, in, c).learned(labels+`,direction="up"`, 0.03, 0.19)
+	// A rate rises from 3% to a value that is below its fixed threshold.
+	rise := func(rule, labels string, kpi func(hourly, before, during float64) inputs, to float64, c chart) scenario {
+		in := kpi(many, 0.03, to).with(usualValue(labels, many, 0.03))
+		return incident(rule, in, c).learned(labels+`,direction="up"`, 0.03, to)
+	}
+	// The chart of feedback shows the positive rate, which must fall by a tenth although the incident fills only part of an hour.
+	negative := 0.19
+	if window < hour {
+		negative = 0.38
 	}
 	// All calls fail, but they are too few for the fixed threshold.
 	failure := func(rule, labels string, kpi func(hourly, before, during float64) inputs, c chart) scenario {
@@ -95,10 +100,10 @@ func provenWithin(window time.Duration) []scenario {
 	segment := incident("BotSegmentUnhealthy", segments(many).with(usualValue(acme, many, 0.07)), above("abandoned", usualLine+", abandoned"))
 	segment.lasts = window * 3 / 5
 	return []scenario{
-		rise("BotHandoverRateHigh", `kpi="handover"`, handovers, above("rate", usualLine)),
-		rise("BotFallbackRateHigh", `kpi="fallback"`, fallbacks, above("rate", usualLine)),
-		rise("BotChatsAbandoned", `kpi="abandonment"`, abandonments, above("rate", usualLine)),
-		rise("BotNegativeFeedbackHigh", `kpi="negative_feedback"`, feedback, below("rate", usualLine)),
+		rise("BotHandoverRateHigh", `kpi="handover"`, handovers, 0.19, above("rate", usualLine)),
+		rise("BotFallbackRateHigh", `kpi="fallback"`, fallbacks, 0.19, above("rate", usualLine)),
+		rise("BotChatsAbandoned", `kpi="abandonment"`, abandonments, 0.19, above("rate", usualLine)),
+		rise("BotNegativeFeedbackHigh", `kpi="negative_feedback"`, feedback, negative, below("rate", usualLine)),
 		failure("BotModelErrorsHigh", `kpi="llm_errors"`, llmErrors, above(latestDot+", BOT openai gpt-5", "usual, BOT")),
 		failure("BotToolErrorsHigh", `kpi="tool_errors",tool="search"`, toolErrors, above(latestDot+", BOT search", zeroLine)),
 		incident("BotCSATDropped", csatRatings(many, 4.2, 2.8).with(usualValue(csat, many, 4.2)), below("CSAT score", usualLine)).

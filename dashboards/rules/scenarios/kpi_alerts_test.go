@@ -205,7 +205,7 @@ var kpiScenarios = append(worseThanUsual(), []scenario{
 		inputs: llmErrors(15, 0.01, 0.4),
 	}.fixed(`kpi="llm_errors"`, 0.1, 50, 15*minute, 6*hour),
 	{
-		rule: "BotModelErrorsHigh 15m", lasts: 15 * minute, step: 3 * minute, chart: above("BOT openai gpt-5", thresholdLine),
+		rule: "BotModelErrorsHigh 15m", lasts: 15 * minute, step: 3 * minute, chart: above("BOT openai gpt-5 ($outage)", thresholdLine),
 		inputs:    llmErrors(300, 0.01, 0.3),
 		condition: func(h randomHistory) bool { return rateAbove(h, 15*minute, 0.1, 50) },
 	},

@@ -28,7 +28,7 @@ groups:
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             --from=3h
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
+          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
       # Fires if the bot has not responded for 45m.
       - alert: BotSilent
@@ -55,7 +55,7 @@ groups:
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             --from=3h
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=45m&to=now
+          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
       # Fires if the bot has not responded for 1d.
       - alert: BotSilent
@@ -99,7 +99,7 @@ groups:
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotAnswersSlow --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             --from=3h
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
+          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
       # Fires if the fallback rate is higher than usual, unless LLM errors explain it.
       - alert: BotFallbackRateHigh

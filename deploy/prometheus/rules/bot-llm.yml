@@ -79,7 +79,7 @@ groups:
             {{- with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotModelErrorsHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             --from=6h
-          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-6h&var-smoothing=15m&to=now
+          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-6h&var-smoothing=1h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
       # Fires if the LLM cost in the last 1d is unusually high.
       - alert: BotModelCostHigh

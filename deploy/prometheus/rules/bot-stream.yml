@@ -20,7 +20,7 @@ groups:
           description: >-
             Events reach the NATS stream long after they happen, so the KPIs are out of date. About 10% of the events took even longer.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
       # Fires if the exporter rejected more than 20 messages in the last 10m and counted no events.
       - alert: BotEventsAllRejected
@@ -68,7 +68,7 @@ groups:
             {{ if index $labels "kind" }}In the last 30 minutes{{ else }}Recently{{ end }}, {{ $value | printf "%.2g" | humanizePercentage }} of events of this
             type were rejected as invalid and are missing from the KPIs.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&var-smoothing=30m&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&var-smoothing=1h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
       # Fires if the number of messages lost in the last 1h is above 100.
       - alert: BotEventsLost

@@ -32,7 +32,7 @@ groups:
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotTrafficStopped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             --from=8m
-          dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
+          dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
       # Fires if there were no user messages for 50m at a time that usually has some.
       - alert: BotTrafficStopped
@@ -62,7 +62,7 @@ groups:
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             To find the cause, run: bot-exporter why BotTrafficStopped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             --from=50m
-          dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=50m&to=now
+          dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
       # Fires if there were no user messages for 3h at a time that usually has some.
       - alert: BotTrafficStopped

@@ -269,7 +269,7 @@ spec:
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
               --from=3h
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
         # Fires if the bot has not responded for 45m.
         - alert: BotSilent
@@ -296,7 +296,7 @@ spec:
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotSilent --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
               --from=3h
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=45m&to=now
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
         # Fires if the bot has not responded for 1d.
         - alert: BotSilent
@@ -340,7 +340,7 @@ spec:
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotAnswersSlow --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
               --from=3h
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
         # Fires if the fallback rate is higher than usual, unless LLM errors explain it.
         - alert: BotFallbackRateHigh
@@ -772,7 +772,7 @@ spec:
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotTrafficStopped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
               --from=8m
-            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
+            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
         # Fires if there were no user messages for 50m at a time that usually has some.
         - alert: BotTrafficStopped
@@ -803,7 +803,7 @@ spec:
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               To find the cause, run: bot-exporter why BotTrafficStopped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
               --from=50m
-            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=50m&to=now
+            dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
         # Fires if there were no user messages for 3h at a time that usually has some.
         - alert: BotTrafficStopped
@@ -979,7 +979,7 @@ spec:
               {{- with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }}
               To find the cause, run: bot-exporter why BotModelErrorsHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
               --from=6h
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-6h&var-smoothing=15m&to=now
+            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-6h&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
         # Fires if the LLM cost in the last 1d is unusually high.
         - alert: BotModelCostHigh
@@ -1208,7 +1208,7 @@ spec:
             description: >-
               Events reach the NATS stream long after they happen, so the KPIs are out of date. About 10% of the events took even longer.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=15m&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
         # Fires if the exporter rejected more than 20 messages in the last 10m and counted no events.
         - alert: BotEventsAllRejected
@@ -1256,7 +1256,7 @@ spec:
               {{ if index $labels "kind" }}In the last 30 minutes{{ else }}Recently{{ end }}, {{ $value | printf "%.2g" | humanizePercentage }} of events of this
               type were rejected as invalid and are missing from the KPIs.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
-            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&var-smoothing=30m&to=now
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
         # Fires if the number of messages lost in the last 1h is above 100.
         - alert: BotEventsLost
