@@ -1,14 +1,12 @@
 package dashboards
 
 import (
-	"time"
-
 	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
-	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
 var (
@@ -41,21 +39,18 @@ func (b *board) handoverTrend() *panel {
 	return b.rateTrendOver(k, baseline, smoothing).withPeaks(peakLine, "the rate", "usual", peaks).noValue(noRequest)
 }
 
-// longestWaitChart charts the wait of the user who has been waiting longest. It has no threshold line, because
-// every missed request crosses the threshold, and the alert has further conditions.
-func (b *board) longestWaitChart() *panel {
-	const alert = "BotHandoverWaitingNow"
-	threshold := time.Duration(rules.Settings[rules.Age](b.cfg.Rules.Alerts, alert).Above).Seconds()
-	p := b.trend("Longest open wait", "Longest time that a user had been waiting without a human agent accepting the request. Users "+
-		"who asked more than an hour earlier are not counted.")
-	scale := p.durationAxis(threshold)
-	wait := b.of(collectors.HandoverOldestRecentWait)
+// queueChart charts the number of waiting users. Unlike the wait time, it rises if the help desk stops accepting requests.
+// The longest wait would not stand out, because it also grows whenever a single user leaves the queue unnoticed.
+func (b *board) queueChart() *panel {
 	const step = promql.Interval + ":1m" // the step before each point
-	longest := b.scope.OfSenders(wait.EachOver("max_over_time", step), collectors.WaitingNow.Requires, step, "").Max()
-	return p.query("longest wait", false, "", scale.apply(longest), color(primary)).
+	waiting := b.of(collectors.HandoverWaitingRecent).Now()
+	peaks := waiting.Sum(metric.Bot).Over("max_over_time", promql.Interval, "1m").Trailing()
+	return b.trend("Handover queue", "Number of users who were waiting for a human agent. It rises if the help desk stops accepting "+
+		"requests. Users who asked more than an hour earlier are not counted.\n\nEach point adds up the bots' peaks in the step before it.").
+		query("users waiting", false, "", b.scope.OfSenders(peaks, collectors.WaitingNow.Requires, step, "").Sum(), color(primary)).
 		chart(func(c *timeseries.FieldConfig) { c.LineInterpolation = new(common.LineInterpolationStepBefore) }).
-		latest("latest", scale.apply(b.withHumanAgents(wait.Each()).Max())).
-		watchedBy(alert).noValue(noAccepted)
+		latest("latest", b.withHumanAgents(waiting).Sum(), color(primary), notInLegend()).
+		watchedBy("BotHandoverWaitingNow").noValue(noAccepted)
 }
 
 // withHumanAgents keeps the current values of the bots that report their human agents. The users of other bots seem to wait forever.
@@ -97,9 +92,10 @@ func handoverBoard(b *board) {
 		noValue(noAccepted).withWidth(5).atPresent()
 	b.alertCharts(
 		b.linkToBreakdowns(b.handoverTrend()).watchedBy("BotHandoverFell"),
-		b.quantileTrend("Handover wait time", "the time that users wait for a human agent", collectors.WaitForOperator).noValue(noAccepted),
+		b.quantileTrend("Handover wait time", "the wait for a human agent, for accepted requests only", collectors.WaitForOperator).
+			noValue(noAccepted),
 		waitingNow,
-		b.longestWaitChart(),
+		b.queueChart(),
 		b.lines("Accepted and missed handovers", "Number of waits for a human agent that ended. A handover is missed if the chat closed "+
 			"before a human agent joined.").
 			series("missed", b.perStep(missed), color(negative)).

@@ -49,11 +49,24 @@ func TestMissedAndWaitingUsersAreUnknownWithoutHumanAgents(t *testing.T) {
 		assert.Equal(t, map[string]float64{"users": 72 * want.bots, "longest wait": 72}, shown("Waiting for a human agent", bots), bots)
 	}
 	for _, title := range []string{
-		"Missed handover rate", "Waiting for a human agent", "Longest open wait", "Accepted and missed handovers", "Bots and channels",
+		"Missed handover rate", "Waiting for a human agent", "Handover queue", "Accepted and missed handovers", "Bots and channels",
 	} {
 		assert.Empty(t, shown(title, "partial|tickets"), title)
 		assert.NotEmpty(t, shown(title, "stopped"), title)
 	}
+}
+
+// One user leaves the queue unnoticed in the first hour. In the last 40 minutes, the help desk accepts no request on either channel.
+func TestQueueShowsThatTheHelpDeskHasStopped(t *testing.T) {
+	var h promtest.History
+	h.Load(t, time.Minute, `bot_handover_wait_seconds_count{bot="shop",channel="web"} 5x182`)
+	h.Load(t, time.Minute, `bot_handover_waiting_recent{bot="shop",channel="web"} 1x59 0x79 0+1x42`)
+	h.Load(t, time.Minute, `bot_handover_waiting_recent{bot="shop",channel="app"} 0x159 2x22`)
+	chart := findPanel(t, allDashboards(t), "bot-handover", "Handover queue")
+	v := View{Range: 3 * time.Hour, Step: 30 * time.Minute, End: time.Unix(0, 0).Add(182 * time.Minute)}
+	lines := linesInView(t, chart, h, v, ".*")
+	assert.Equal(t, []float64{1, 1, 1, 0, 0, 10, 42}, lines["users waiting"])
+	assert.Equal(t, []float64{44}, lines["latest"])
 }
 
 func TestOverviewShowsKPIsAlertsAndTwoTrendsOnTheFirstScreen(t *testing.T) {

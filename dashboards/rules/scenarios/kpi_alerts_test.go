@@ -69,9 +69,10 @@ var kpiScenarios = append(worseThanUsual(), []scenario{
 		},
 	},
 	{
-		rule: "BotHandoverWaitingNow now", lasts: 35 * minute, step: 10 * minute, chart: above("longest wait", ownStart),
+		rule: "BotHandoverWaitingNow now", lasts: 35 * minute, step: 10 * minute, chart: above("users waiting", ownStart),
 		inputs: inputs{
 			"longest wait": timer("bot_handover_oldest_recent_wait_seconds"),
+			"queue":        gauge("bot_handover_waiting_recent", 1, 17),
 			"requests":     counter(`bot_handover_requests_total{via="takeover"}`, 30, 30),
 			"accepted":     counter("bot_handover_wait_seconds_count", 50, 0),
 		},
