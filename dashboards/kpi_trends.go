@@ -159,8 +159,9 @@ func (b *board) quantileTrend(title, what string, k collectors.KPI) *panel {
 	minSample := max(minTrendSample, int(math.Round(1/(1-alert.Quantile)))+1)
 
 	p := b.trend(title, "Median and "+name+" of "+what+". The alert watches the "+name+"."+trailingNote+minSampleNote(minSample, k)+
-		estimateNote+comparisonLineNote)
+		comparisonLineNote)
 	scale := p.durationAxis(alert.At)
+	p.asPercentileChart(histogram.Metric, scale)
 	line := func(q float64, s promql.Selector, w promql.Window, minSample float64) promql.Expr {
 		return quantile(q, s, b.sampled(w)).And(s.Count().In(b.sampled(w)).Where(">=", minSample))
 	}

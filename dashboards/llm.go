@@ -68,8 +68,8 @@ func llmBoard(b *board) {
 			"- **Duration**: time until the call finishes.\n"+
 			"- **Time to first token**: time until the response starts to arrive. Only streamed responses are "+
 			"measured."+estimateNote).
-			instant("duration, p95", b.rangeQuantile(0.95, b.of(collectors.LLMDuration))).
-			instant("time to first token, p95", b.rangeQuantile(0.95, b.of(collectors.LLMFirstChunk))).
+			instant("duration, p95", b.rangeQuantile(0.95, b.of(collectors.LLMDuration)), markLastBucket(collectors.LLMDuration, 1)).
+			instant("time to first token, p95", b.rangeQuantile(0.95, b.of(collectors.LLMFirstChunk)), markLastBucket(collectors.LLMFirstChunk, 1)).
 			set(units[collectors.UnitSeconds]...).noValue(noModelCall),
 		b.cost(),
 		b.stat("Cost this month", "Cost of LLM calls in each currency since the start of the calendar month in the exporter's time zone."+
@@ -84,9 +84,9 @@ func llmBoard(b *board) {
 	)
 	b.line(8,
 		b.errorsChart(),
-		b.lines("LLM latency over time", "The 95th percentile (p95) of LLM call duration, for each provider and model."+estimateNote).
+		b.lines("LLM latency over time", "The 95th percentile (p95) of LLM call duration, for each provider and model.").
 			series(legendOf(providerModel...), chartQuantile(0.95, b.of(collectors.LLMDuration), promql.Interval, providerModel...)).
-			set(unit(unitSeconds)).chart(withoutFill).noValue(noModelCall),
+			set(unit(unitSeconds)).asPercentileChart(collectors.LLMDuration, 1).chart(withoutFill).noValue(noModelCall),
 	)
 	if tables := ofType(shared, "table"); len(tables) > 0 {
 		b.line(8, tables...)

@@ -80,9 +80,10 @@ func (p *panel) statusColumn(title, name string, w promql.Window) {
 
 	if k.Unit == collectors.UnitSeconds {
 		q := b.alertLimits[k.Name].Quantile
-		wait := quantile(q, b.of(k.Numerator.Series[0].Metric), w, botChannel...)
+		histogram := k.Numerator.Series[0].Metric
+		wait := quantile(q, b.of(histogram), w, botChannel...)
 		enough := b.scope.Count(k.Denominator, w, "", botChannel...).Where(">=", l.minCount)
-		p.column(fmt.Sprintf("%s, %s", title, percentileName(q)), wait.And(enough), fields...)
+		p.column(fmt.Sprintf("%s, %s", title, percentileName(q)), wait.And(enough), append(fields, markLastBucket(histogram, 1))...)
 		return
 	}
 	// A minimum for the numerator would show a small bot's rate only in its bad hours.

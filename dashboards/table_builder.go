@@ -129,11 +129,12 @@ func (p *panel) kpi(title string, k collectors.KPI, fields ...field) *panel {
 // quantileColumn adds a column with a quantile of the histogram whose average the given KPI
 // reports. If the KPI has a threshold, cells with too few observations are empty.
 func (p *panel) quantileColumn(title string, q float64, k collectors.KPI) *panel {
-	e := p.board.rangeQuantile(q, p.board.of(k.Numerator.Series[0].Metric), p.keys...)
+	histogram := k.Numerator.Series[0].Metric
+	e := p.board.rangeQuantile(q, p.board.of(histogram), p.keys...)
 	if l, ok := p.board.limitOf(k); ok {
 		e = e.And(p.board.total(count(k.Denominator), p.keys...).Where(">=", l.minCount))
 	}
-	return p.column(title, e, p.kpiFields(k)...)
+	return p.column(title, e, append(p.kpiFields(k), markLastBucket(histogram, 1))...)
 }
 
 // sortBy sorts a table by one or more columns, largest first.
