@@ -194,7 +194,7 @@ func TestDashboardsOpenWithFewQueries(t *testing.T) {
 func TestPanelsHaveFewTransformations(t *testing.T) {
 	limits := map[string]int{"table": 4, "stat": 2, "bargauge": 2} // charts need none
 	// These tables would otherwise make Prometheus read large metrics several times.
-	calculated := map[string]int{"Topics, worst first": 19, "Unengaged topics": 8, "Models": 6, "Tools": 6}
+	calculated := map[string]int{"Topics, worst first": 19, "Models": 6, "Tools": 6}
 	panels, plain := 0, 0
 	for _, d := range allDashboards(t) {
 		for _, p := range d.Panels {

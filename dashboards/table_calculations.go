@@ -41,8 +41,8 @@ func (p *panel) convert(to string, fields ...string) *panel {
 	return p.transform("convertFieldType", object{"conversions": conversions})
 }
 
-// keepRows keeps the rows in which a field passes one of Grafana's comparisons, such as "greater" or "equal".
-func (p *panel) keepRows(field, comparison string, value float64) {
-	filter := object{"fieldName": field, "config": object{"id": comparison, "options": object{"value": value}}}
+// keepPositiveRows keeps the rows in which a field is above 0.
+func (p *panel) keepPositiveRows(field string) {
+	filter := object{"fieldName": field, "config": object{"id": "greater", "options": object{"value": 0.0}}}
 	p.transform("filterByValue", object{"type": "include", "match": "all", "filters": []object{filter}})
 }

@@ -23,14 +23,12 @@ func topicsBoard(b *board) {
 	const none = "No closed chats with data.topic"
 	b.filter(collectors.Topic, "Topic", collectors.TopicChats)
 	chats := outcomeCounts{collectors.ChatsWithTopic.Numerator}
-	ranking := b.topicTable(chats)
 
-	b.line(11, b.topicHandoverTrend(), ranking.noValue(none).withWidth(16))
+	b.line(11, b.topicHandoverTrend(), b.topicTable(chats).noValue(none).withWidth(16))
 	b.line(9,
 		b.bars("Topics over time", "Number of closed chats, by topic.").topSeries(collectors.TopicChats, collectors.Topic).noValue(none),
 		b.outcomesChart(chats, "topics").noValue(none),
 	)
-	b.line(6, b.unengagedTopicTable(chats).reuseQueriesOf(ranking))
 }
 
 // topicHandoverTrend charts numbers instead of rates, because the chats of a topic are known only when they close. Its queries
@@ -47,7 +45,7 @@ func (b *board) topicHandoverTrend() *panel {
 	return p.noValue("No handover.requested events in chats with data.topic")
 }
 
-// topicFields names the fields from which the tables of topics are calculated.
+// topicFields names the fields from which the table of topics is calculated.
 type topicFields struct {
 	chats, engaged, escalated, abandoned string // counts of the row's topic
 	allContained, allLost                string // counts of all topics, in hundreds
@@ -55,7 +53,7 @@ type topicFields struct {
 	ranked                               string // positive for the topics that can be ranked
 }
 
-// queryTopics adds the queries that both tables of topics share.
+// queryTopics adds the queries of the table of topics.
 func (p *panel) queryTopics(chats outcomeCounts) topicFields {
 	ofTopic := func(name string, c collectors.Count) string {
 		return p.hiddenQuery(name, p.board.total(count(c), collectors.Topic))
@@ -104,7 +102,7 @@ func (b *board) topicsAboveUsual(chats outcomeCounts) promql.Expr {
 func (b *board) topicTable(chats outcomeCounts) *panel {
 	const impact, aboveUsual = "Containment lost", "Above usual"
 	p := b.table("Topics, worst first", "Shows which topics to improve first. A closed chat counts as engaged if the user sent a "+
-		"message or the chat was escalated to a human agent. Topics without engaged chats have their own table.\n\n"+
+		"message or the chat was escalated to a human agent. Topics without engaged chats are not listed.\n\n"+
 		"- **"+aboveUsual+"**: by how many the handovers and abandoned chats of the last $trailing exceed the topic's normal range, "+
 		"which comes from the last 7 days. It includes the handovers of open chats, and has values only during an incident, in time "+
 		"ranges of up to 6 days.\n"+outcomeRatesNote+
@@ -112,7 +110,7 @@ func (b *board) topicTable(chats outcomeCounts) *panel {
 		"the average. It is negative for a topic that does better.").
 		key("Topic", collectors.Topic, append(freeFormColumn(), minWidth(120))...)
 	f := p.queryTopics(chats)
-	p.keepRows(f.ranked, "greater", 0)
+	p.keepPositiveRows(f.ranked) // the rank of other topics would be NaN, with which Grafana cannot sort
 	escalationRate := p.calculate("escalated share", p.sumOrZero("escalated", f.escalated), "/", f.engaged)
 	abandonmentRate := p.calculate("abandoned share", p.sumOrZero("abandoned", f.abandoned), "/", f.engaged)
 	p.clearNaN(escalationRate, abandonmentRate) // a row can have no engaged chats
@@ -129,15 +127,4 @@ func (b *board) topicTable(chats outcomeCounts) *panel {
 		addColumn(escalationRate, "Escalation rate", units[collectors.UnitRatio]).
 		addColumn(abandonmentRate, "Abandonment rate", units[collectors.UnitRatio]).
 		addColumn(points, impact, []field{unit(unitPoints), decimals(1)}).sortBy(aboveUsual, impact)
-}
-
-// unengagedTopicTable lists the topics that topicTable cannot rank. Their rank would be NaN, with which Grafana cannot sort.
-func (b *board) unengagedTopicTable(chats outcomeCounts) *panel {
-	p := b.table("Unengaged topics", "Topics in whose closed chats no user sent a message and no chat was escalated.").
-		key("Topic", collectors.Topic, freeFormColumn()...)
-	f := p.queryTopics(chats)
-	p.keepRows(f.ranked, "equal", 0)
-	p.keepRows(f.chats, "greater", 0)
-	return p.addColumn(f.chats, "Chats", bar(primary)).incompleteColumn(collectors.TopicChats).
-		sortBy("Chats").noValue("No topic has only unengaged chats")
 }

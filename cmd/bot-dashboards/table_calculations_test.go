@@ -43,7 +43,6 @@ func TestCalculatedTablesHandleMissingSeriesAndResets(t *testing.T) {
 		"no contained chats": {
 			uid: "bot-topics", title: ranking, series: topics[1:2], want: []string{"reset | – | 30 | incomplete | 100.0 % | 0.0 % | 0.0 pp"},
 		},
-		"unengaged topics": {uid: "bot-topics", title: "Unengaged topics", series: topics, want: []string{"silent | 8 | incomplete"}},
 		"tools": {
 			uid: "bot-llm", title: "Tools",
 			series: []string{

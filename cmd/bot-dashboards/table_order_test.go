@@ -40,7 +40,7 @@ func TestEveryRowOfAWorstFirstTableHasARank(t *testing.T) {
 	}
 }
 
-func TestEveryTopicWithChatsIsListedOnce(t *testing.T) {
+func TestOnlyTopicsWithEngagedChatsAreRanked(t *testing.T) {
 	var past promtest.History
 	for _, series := range []string{
 		`{topic="mixed",outcome="contained"} _ 0 5`, `{topic="mixed",outcome="unengaged"} _ 0 5`,
@@ -49,13 +49,11 @@ func TestEveryTopicWithChatsIsListedOnce(t *testing.T) {
 	} {
 		past.Load(t, window/2, "bot_topic_chats_total"+series)
 	}
-	for title, want := range map[string][]any{"Topics, worst first": {"mixed"}, "Unengaged topics": {"banner", "silent"}} {
-		board, table := dashboardPanel(t, "bot-topics", title)
-		s := newRenderer(t, board, past, time.Unix(0, 0).Add(window))
-		var topics []any
-		for _, row := range s.TableOf(table, s.Query).Rows {
-			topics = append(topics, row["Topic"])
-		}
-		assert.Equal(t, want, topics, title)
+	board, table := dashboardPanel(t, "bot-topics", "Topics, worst first")
+	s := newRenderer(t, board, past, time.Unix(0, 0).Add(window))
+	var topics []any
+	for _, row := range s.TableOf(table, s.Query).Rows {
+		topics = append(topics, row["Topic"])
 	}
+	assert.Equal(t, []any{"mixed"}, topics)
 }

@@ -61,16 +61,13 @@ func TestBrokenTopicIsFirstDuringItsAlert(t *testing.T) {
 			}
 
 			v := dashboards.View{Range: c.length, Smoothing: time.Hour, End: time.Unix(0, 0).Add(8 * oneDay)}
-			topicsIn := func(title string) (topics []any) {
-				board, table := dashboardPanel(t, "bot-topics", title)
-				r := grafanatest.Renderer{T: t, Board: board}
-				for _, row := range r.TableOf(table, func(expr string) prom.Vector { return past.At(t, v.Fill(expr), v.End) }).Rows {
-					topics = append(topics, row["Topic"])
-				}
-				return topics
+			board, table := dashboardPanel(t, "bot-topics", "Topics, worst first")
+			r := grafanatest.Renderer{T: t, Board: board}
+			var topics []any
+			for _, row := range r.TableOf(table, func(expr string) prom.Vector { return past.At(t, v.Fill(expr), v.End) }).Rows {
+				topics = append(topics, row["Topic"])
 			}
-			assert.Equal(t, c.want, topicsIn("Topics, worst first"))
-			assert.Empty(t, topicsIn("Unengaged topics"))
+			assert.Equal(t, c.want, topics)
 		})
 	}
 }

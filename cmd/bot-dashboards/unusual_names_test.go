@@ -112,12 +112,7 @@ func TestEveryKeyColumnShowsAndLinksUnusualNames(t *testing.T) {
 			}
 			for _, name := range unusualNames {
 				s := grafanatest.Renderer{T: t, Board: d}
-				table := s.TableOf(p, func(expr string) prom.Vector {
-					if *p.Title == "Unengaged topics" && !strings.Contains(expr, `outcome="unengaged"`) {
-						return nil // a topic with other outcomes is not listed
-					}
-					return seriesNamed(t, expr, name)
-				})
+				table := s.TableOf(p, func(expr string) prom.Vector { return seriesNamed(t, expr, name) })
 				require.Len(t, table.Rows, 1, "%s: %s", d.UID, *p.Title)
 				for _, column := range table.Columns {
 					style := grafanatest.StyleOf(p, "", column)
