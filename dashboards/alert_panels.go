@@ -174,6 +174,13 @@ func linkNumberColumn() []field { return append(hide(), unit(unitPlain), decimal
 // everything is the label value with which a link selects all values of a variable.
 const everything = "All"
 
+// causeMappings introduce a likely cause. The warning that a release only coincides with the incident comes first, because a laptop
+// has no room for it after the name. Wrapping the text would push the next alert out of view.
+var causeMappings = []dashboard.ValueMapping{
+	regexMapping(`(.+) \(released at .*\)`, "Released around then: $1"),
+	regexMapping("(.+)", "Likely cause: $1"),
+}
+
 // alertList shows the firing alerts, most severe first. Several rules of an alert can fire at once, so
 // each row shows the rule that has been active for longest.
 func (b *board) alertList() *panel {
@@ -186,7 +193,7 @@ func (b *board) alertList() *panel {
 		labelColumn("Channel", metric.Channel).
 		labelColumn("Segment", alertSegment, minWidth(100)).
 		labelColumn("Tool", alertTool, minWidth(100)).
-		labelColumn("Likely cause", collectors.Cause, minWidth(296), mapped(regexMapping("(.+)", "Likely cause: $1"))).
+		labelColumn("Likely cause", collectors.Cause, minWidth(292), mapped(causeMappings...)).
 		labelColumn("Severity", severity, cellWidth(80), coloredText(), mapped(severityMapping)).
 		addColumn(alertModule.Name, alertModule.Name, hide()).
 		addColumn(alertRule.Name, "Range", append(hide(), mapped(b.rangeMappings()...))).
@@ -199,7 +206,7 @@ func (b *board) alertList() *panel {
 		Min(append(subject, severity, alertModule, alertRule, incidentView)...)
 	since = b.withLikelyCause(since)
 	since = withBotAndChannel(promql.Number(1000).Mul(since)).ReplaceLabel(severity, severity, "info", infoSortedLast)
-	p.column("Since", since, unit("time:[fired] MMM D, HH:mm"), cellWidth(144))
+	p.column("Since", since, unit("time:[since] MMM D, HH:mm"), cellWidth(148))
 
 	o := options[table.Options](p)
 	o.ShowHeader = false // leaves room for another alert

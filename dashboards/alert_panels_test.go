@@ -184,6 +184,12 @@ func TestAlertListFitsALaptop(t *testing.T) {
 	}
 }
 
+// ALERTS_FOR_STATE holds the start of the pending period, which can be an hour before the alert fired.
+func TestAlertListSaysSinceWhenAnAlertIsActive(t *testing.T) {
+	settings := overridesOf(findPanel(t, allDashboards(t), overviewUID, "Firing alerts"), "Since")
+	assert.Equal(t, "time:[since] MMM D, HH:mm", settings["unit"])
+}
+
 // Grafana prints the name of a missing label in a title or text, and skips it in the tags.
 func TestAnnotationsHaveOptionalLabelsOnlyAsTags(t *testing.T) {
 	optional := map[string]string{"Alerts": "bot,channel", "Incidents": "tool,segment,evaluator", "Recoveries": "tool,segment,evaluator"}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/grafana/grafana-foundation-sdk/go/common"
+	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -148,8 +149,15 @@ func (p *panel) partsOver(k collectors.KPI, l metric.Label, styles ...labelStyle
 	return p.series(legendOf(l), p.board.perStep(k, l)).styled(styles)
 }
 
+// seriesName is the label from which Grafana names a series internally.
+var seriesName = metric.Label{Name: "__name__"}
+
+// colorByName gives a name the same color in every chart. Each series needs its legend in the label seriesName, because
+// Grafana before 11.3 derives the color from that label, and would draw all series in one color.
+func colorByName() field { return colorMode(dashboard.FieldColorModeIdPaletteClassicByName) }
+
 // topLegend is the legend of [panel.topSeries]. Each series has only one of the labels.
-const topLegend = "{{name}}{{rest}}"
+const topLegend = "{{__name__}}{{rest}}"
 
 // topSeries charts the seven label values with the largest totals in the selected time range, and one
 // more series with the sum of all others. The same seven are shown at every step, so their colors
@@ -159,9 +167,9 @@ func (p *panel) topSeries(d *metric.Def, l metric.Label) *panel {
 	each := p.board.of(d).In(promql.Interval, l)
 	top := p.board.of(d).AtEnd().In(promql.Range, l).Top(7)
 	// A single query ranks the values only once. The rest has its own label, so that it comes last.
-	name, rest := metric.Label{Name: "name"}, metric.Label{Name: "rest"}
-	named := each.And(top).JoinLabels(name, l).OrIgnoring(name, each)
-	return p.series(topLegend, named.ReplaceLabel(name, rest, "", "others").Sum(name, rest)).
+	rest := metric.Label{Name: "rest"}
+	named := each.And(top).JoinLabels(seriesName, l).Or(each) // "or" ignores seriesName
+	return p.series(topLegend, named.ReplaceLabel(seriesName, rest, "", "others").Sum(seriesName, rest)).
 		override("byName", "others", color(neutral)).
 		override("byName", metric.Other, displayName(allOthers))
 }

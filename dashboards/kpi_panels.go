@@ -109,7 +109,7 @@ func overLastBound(histogram *metric.Def) string {
 	case bound%time.Minute == 0:
 		return fmt.Sprintf("over %v min", bound.Minutes())
 	}
-	return fmt.Sprintf("over %v s", lastBound(histogram))
+	return fmt.Sprintf("over %v s", math.Floor(bound.Seconds()))
 }
 
 // markLastBucket displays a percentile in a histogram's last bucket as a lower bound.

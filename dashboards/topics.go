@@ -26,7 +26,8 @@ func topicsBoard(b *board) {
 
 	b.line(11, b.topicHandoverTrend(), b.topicTable(chats).noValue(none).withWidth(16))
 	b.line(9,
-		b.bars("Topics over time", "Number of closed chats, by topic.").topSeries(collectors.TopicChats, collectors.Topic).noValue(none),
+		b.bars("Topics over time", "Number of closed chats, by topic.").topSeries(collectors.TopicChats, collectors.Topic).
+			set(colorByName()).noValue(none),
 		b.outcomesChart(chats, "topics").noValue(none),
 	)
 }
@@ -37,8 +38,8 @@ func (b *board) topicHandoverTrend() *panel {
 	topic := collectors.Topic
 	handovers := b.scope.Count(collectors.All(collectors.TopicHandovers), smoothing, "", topic)
 	p := b.trend("Handovers by topic", "Number of chats in which the user asked for a human agent, by their topic at that moment. "+
-		"Look for a line that rises more than the others."+trailingNote).set(unit(unitCount)).
-		series(legendOf(topic), handovers).override("byName", metric.Other, displayName(allOthers)).
+		"Look for a line that rises more than the others."+trailingNote).set(unit(unitCount), colorByName()).
+		series(legendOf(topic), handovers.JoinLabels(seriesName, topic)).override("byName", metric.Other, displayName(allOthers)).
 		latest(latestPoint+", "+legendOf(topic), handovers, notInLegend())
 	p.withRankedLegend("Max", "max", "lastNotNull")
 	options[timeseries.Options](p).Legend.Placement = common.LegendPlacementBottom // the chart is narrow

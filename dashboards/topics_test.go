@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
@@ -37,4 +38,22 @@ func TestTopicsBeyondTheTopSevenAreSummed(t *testing.T) {
 	}
 	want := map[string]float64{"others": 5 + 10, "c": 15, "d": 20, "e": 25, "f": 30, "g": 35, "h": 40, "i": 45}
 	assert.InDeltaMapValues(t, want, firstBar, 1e-9)
+}
+
+// Grafana derives the color from the legend, and before 11.3 from the metric name.
+func TestTopicHasOneColorInAllCharts(t *testing.T) {
+	var h promtest.History
+	h.Load(t, time.Minute, `bot_topic_chats_total{topic="refund & co"} 0+1x180`)
+	h.Load(t, time.Minute, `bot_topic_handovers_total{topic="refund & co"} 0+1x180`)
+	v := View{Range: time.Hour, Step: 5 * time.Minute, End: time.Unix(0, 0).Add(2 * time.Hour)}
+	for _, title := range []string{"Handovers by topic", "Topics over time"} {
+		t.Run(title, func(t *testing.T) {
+			chart := findPanel(t, allDashboards(t), "bot-topics", title)
+			assert.EqualValues(t, "palette-classic-by-name", chart.FieldConfig.Defaults.Color.Mode)
+			assert.Contains(t, linesInView(t, chart, h, v, ".*"), "refund & co")
+			result := h.At(t, v.Fill(chart.Queries()[0].Expr), v.End)
+			require.Len(t, result, 1)
+			assert.Equal(t, "refund & co", result[0].Metric.Get("__name__"))
+		})
+	}
 }

@@ -41,3 +41,10 @@ func TestAlertListShowsTheLikelyCauseAndKeepsEveryAlert(t *testing.T) {
 		}, rows, uid)
 	}
 }
+
+func TestAlertListShortensTheWarningAboutARelease(t *testing.T) {
+	_, table := dashboardPanel(t, "bot-overview", "Firing alerts")
+	cause := grafanatest.StyleOf(table, "", "Likely cause")
+	assert.Equal(t, `Released around then: version "1.5"`, cause.Format(`version "1.5" (released at about that time)`))
+	assert.Equal(t, `Likely cause: version "1.5"`, cause.Format(`version "1.5"`))
+}

@@ -26,7 +26,7 @@ func TestEveryPercentileInTheLastBucketIsMarkedAsALowerBound(t *testing.T) {
 	texts := map[string]string{}
 	for histogram, text := range map[*metric.Def]string{
 		collectors.HandoverWait: "over 1 h", collectors.ResponseTime: "over 1 min", collectors.EventDelay: "over 24 h",
-		collectors.LLMDuration: "over 81.92 s", collectors.LLMFirstChunk: "over 81.92 s", collectors.ToolDuration: "over 81.92 s",
+		collectors.LLMDuration: "over 81 s", collectors.LLMFirstChunk: "over 81 s", collectors.ToolDuration: "over 81 s",
 	} {
 		texts[histogram.Name] = text
 		const subject = `bot="shop",channel="web",sender="bot"`

@@ -66,6 +66,7 @@ func scenarios() map[string]scenario {
 	pastOutage := scenarioBot{name: "helpdesk", chatsPerHour: 90, channel: "web", edit: providerOutage(65*time.Hour, 64*time.Hour)}
 	understaffed := scenarioBot{name: "returns", chatsPerHour: 120, channel: "web", understaffed: 4 * time.Hour}
 	tenants := scenarioBot{name: "portal", chatsPerHour: 260, channel: "web", edit: brokenCustomer("monarch", 9*time.Hour)}
+	deskDown := scenarioBot{name: "helpdesk", chatsPerHour: 200, channel: "web", edit: helpDeskOutage(50 * time.Minute)}
 	toolDown := scenarioBot{name: "helpdesk", chatsPerHour: 90, channel: "web", edit: toolOutage("returns", 3*time.Hour)}
 	badRelease := scenarioBot{ // the open incident of the demo
 		name: "bank", role: simulate.Bank, chatsPerHour: 160, channel: "web", released: 4 * time.Hour,
@@ -82,6 +83,7 @@ func scenarios() map[string]scenario {
 		"small-outage":    {bots: []scenarioBot{smallOutage, bank}, past: twoWeeks, alert: "BotModelErrorsHigh"},
 		"past-outage":     {bots: []scenarioBot{pastOutage, bank}, past: twoWeeks},
 		"handover":        {bots: []scenarioBot{understaffed, bank}, past: twoWeeks, alert: "BotHandoverRateHigh"},
+		"stopped-desk":    {bots: []scenarioBot{deskDown}, past: twoWeeks, alert: "BotHandoverWaitLong"},
 		"broken-customer": {bots: []scenarioBot{tenants, bank}, past: twoWeeks, alert: "BotSegmentUnhealthy"},
 
 		"calm":    {bots: []scenarioBot{shop, bank, support}, past: twoWeeks},
@@ -156,6 +158,16 @@ func toolOutage(tool string, since time.Duration) func(time.Duration, event.Even
 	return func(ago time.Duration, e event.Event) []event.Event {
 		if ago <= since && e.Kind == event.ToolCalled && e.Tool == tool {
 			e.Error = "503"
+		}
+		return []event.Event{e}
+	}
+}
+
+// helpDeskOutage returns an edit after which no human agent joins a chat, and no chat is ended.
+func helpDeskOutage(since time.Duration) func(time.Duration, event.Event) []event.Event {
+	return func(ago time.Duration, e event.Event) []event.Event {
+		if ago <= since && slices.Contains([]event.Kind{event.HandoverAccepted, event.MessageOperator, event.ChatEnded}, e.Kind) {
+			return nil
 		}
 		return []event.Event{e}
 	}

@@ -205,9 +205,8 @@ type rowFilter struct {
 }
 
 func (f rowFilter) rejects(line map[string]any) bool {
-	v, limit := numberIn(line, f.FieldName), f.Config.Options.Value
-	passes := map[string]bool{"greater": v > limit, "equal": v == limit}
-	return !passes[f.Config.ID]
+	passes := f.Config.ID == "greater" && numberIn(line, f.FieldName) > f.Config.Options.Value
+	return !passes
 }
 
 func (g *Grid) transform(id string, o transformation) {
