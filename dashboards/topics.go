@@ -46,38 +46,6 @@ func (b *board) topicHandoverTrend() *panel {
 	return p.noValue("No handover.requested events in chats with data.topic")
 }
 
-// topicFields names the fields from which the table of topics is calculated.
-type topicFields struct {
-	chats, engaged, escalated, abandoned string // counts of the row's topic
-	allContained, allLost                string // counts of all topics, in hundreds
-	aboveUsual                           string // see [board.topicsAboveUsual]
-	ranked                               string // positive for the topics that can be ranked
-}
-
-// queryTopics adds the queries of the table of topics.
-func (p *panel) queryTopics(chats outcomeCounts) topicFields {
-	ofTopic := func(name string, c collectors.Count) string {
-		return p.hiddenQuery(name, p.board.total(count(c), collectors.Topic))
-	}
-	ofAllTopics := func(name string, c collectors.Count) string {
-		total := p.board.withoutFilters().Count(c, promql.Range, "")
-		return p.hiddenQuery(name+", all topics, in hundreds", total.Div(promql.Number(100)))
-	}
-	var f topicFields
-	contained := ofTopic("contained", chats.contained())
-	unengaged := ofTopic("unengaged", chats.with("unengaged"))
-	f.escalated = ofTopic("escalated", chats.with("escalated"))
-	f.abandoned = ofTopic("abandoned", chats.with("abandoned"))
-	f.aboveUsual = p.sumOrZero("rise", p.hiddenQuery("above usual", p.board.topicsAboveUsual(chats)))
-	// These results have no topic label and come last, so Grafana's merge adds them to every row.
-	f.allContained = ofAllTopics("contained", chats.contained())
-	f.allLost = ofAllTopics("not contained", chats.lost())
-	f.engaged = p.sumOrZero("engaged", contained, f.escalated, f.abandoned)
-	f.chats = p.sumOrZero("closed", f.engaged, unengaged)
-	f.ranked = p.sumOrZero("ranked", f.engaged, f.aboveUsual) // all chats of a broken topic may still be open
-	return f
-}
-
 // topicsAboveUsual returns by how many handovers and abandoned chats each topic exceeds its usual range, while the bot has a
 // problem. Unlike outcomes, handovers are counted at once. Comparing a topic with itself keeps a large or always difficult
 // topic from hiding the topic that broke. It covers the trailing window, because the whole time range would dilute a new problem.
@@ -110,20 +78,37 @@ func (b *board) topicTable(chats outcomeCounts) *panel {
 		"- **"+impact+"**: by how many percentage points the containment rate of all topics would rise if this topic did as well as "+
 		"the average. It is negative for a topic that does better.").
 		key("Topic", collectors.Topic, append(freeFormColumn(), minWidth(120))...)
-	f := p.queryTopics(chats)
-	p.keepPositiveRows(f.ranked) // the rank of other topics would be NaN, with which Grafana cannot sort
-	escalationRate := p.calculate("escalated share", p.sumOrZero("escalated", f.escalated), "/", f.engaged)
-	abandonmentRate := p.calculate("abandoned share", p.sumOrZero("abandoned", f.abandoned), "/", f.engaged)
+	ofTopic := func(name string, c collectors.Count) string {
+		return p.hiddenQuery(name, b.total(count(c), collectors.Topic))
+	}
+	ofAllTopics := func(name string, c collectors.Count) string {
+		total := b.withoutFilters().Count(c, promql.Range, "")
+		return p.hiddenQuery(name+", all topics, in hundreds", total.Div(promql.Number(100)))
+	}
+	contained := ofTopic("contained", chats.contained())
+	unengaged := ofTopic("unengaged", chats.with("unengaged"))
+	escalated := ofTopic("escalated", chats.with("escalated"))
+	abandoned := ofTopic("abandoned", chats.with("abandoned"))
+	rise := p.sumOrZero("rise", p.hiddenQuery("above usual", b.topicsAboveUsual(chats)))
+	// These results have no topic label and come last, so Grafana's merge adds them to every row.
+	allContained := ofAllTopics("contained", chats.contained())
+	allLost := ofAllTopics("not contained", chats.lost())
+
+	engaged := p.sumOrZero("engaged", contained, escalated, abandoned)
+	closed := p.sumOrZero("closed", engaged, unengaged)
+	p.keepPositiveRows(p.sumOrZero("ranked", engaged, rise)) // all chats of a broken topic may still be open
+	escalationRate := p.calculate("escalated share", p.sumOrZero("escalated", escalated), "/", engaged)
+	abandonmentRate := p.calculate("abandoned share", p.sumOrZero("abandoned", abandoned), "/", engaged)
 	p.clearNaN(escalationRate, abandonmentRate) // a row can have no engaged chats
 
-	allEngaged := p.sumOrZero("all engaged", f.allContained, f.allLost)
-	average := p.calculate("average lost share", p.sumOrZero("all lost", f.allLost), "/", allEngaged)
-	expected := p.calculate("lost at the average", average, "*", f.engaged)
-	excess := p.calculate("above average", p.sumOrZero("lost", f.escalated, f.abandoned), "-", expected)
+	allEngaged := p.sumOrZero("all engaged", allContained, allLost)
+	average := p.calculate("average lost share", p.sumOrZero("all lost", allLost), "/", allEngaged)
+	expected := p.calculate("lost at the average", average, "*", engaged)
+	excess := p.calculate("above average", p.sumOrZero("lost", escalated, abandoned), "-", expected)
 	points := p.calculate("points", excess, "/", allEngaged)
 
-	return p.addColumn(f.aboveUsual, aboveUsual, []field{cellWidth(122), mapped(valueMapping("0", "–"))}).
-		addColumn(f.chats, "Chats", bar(primary)).
+	return p.addColumn(rise, aboveUsual, []field{cellWidth(122), mapped(valueMapping("0", "–"))}).
+		addColumn(closed, "Chats", bar(primary)).
 		incompleteColumn(collectors.TopicChats).
 		addColumn(escalationRate, "Escalation rate", units[collectors.UnitRatio]).
 		addColumn(abandonmentRate, "Abandonment rate", units[collectors.UnitRatio]).

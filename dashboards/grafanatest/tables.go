@@ -205,8 +205,7 @@ type rowFilter struct {
 }
 
 func (f rowFilter) rejects(line map[string]any) bool {
-	passes := f.Config.ID == "greater" && numberIn(line, f.FieldName) > f.Config.Options.Value
-	return !passes
+	return f.Config.ID != "greater" || !(numberIn(line, f.FieldName) > f.Config.Options.Value) // also rejects NaN
 }
 
 func (g *Grid) transform(id string, o transformation) {
