@@ -153,8 +153,7 @@ func (b *board) eventDelayChart() *panel {
 	name := percentileName(alert.Quantile)
 	p := b.lines("Event delay", "The "+name+" of the time between an event's timestamp and the moment when NATS stored it, for the worst "+
 		"bot and channel. A high value means that a sender queues events or has an incorrect clock.")
-	scale := p.durationAxis(alert.At)
-	p.asPercentileChart(collectors.EventDelay, scale)
+	scale := p.percentileAxis(collectors.EventDelay, alert.At)
 	worst := chartQuantile(alert.Quantile, b.of(collectors.EventDelay), promql.Interval, botChannel...).Max()
 	return p.series(name, scale.apply(worst), color(primary)).limitLine(upperLimit(alert.At/float64(scale), alert.Alerts...)).noValue(noEvent)
 }

@@ -92,8 +92,7 @@ func handoverBoard(b *board) {
 		noValue(noAccepted).withWidth(5).atPresent()
 	b.alertCharts(
 		b.linkToBreakdowns(b.handoverTrend()).watchedBy("BotHandoverFell"),
-		b.quantileTrend("Handover wait time", "the wait for a human agent, for accepted requests only", collectors.WaitForOperator).
-			noValue(noAccepted),
+		b.quantileTrend("Handover wait time", "the wait time of accepted requests", collectors.WaitForOperator).noValue(noAccepted),
 		waitingNow,
 		b.queueChart(),
 		b.lines("Accepted and missed handovers", "Number of waits for a human agent that ended. A handover is missed if the chat closed "+

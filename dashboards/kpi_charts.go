@@ -92,14 +92,15 @@ func (s axisScale) apply(e promql.Expr) promql.Expr {
 	return e.Div(promql.Number(float64(s)))
 }
 
-// durationAxis sets the unit of a chart of durations, which is minutes if the threshold is two minutes
-// or more. Grafana puts axis ticks at round numbers of seconds, which gives labels such as 16.7 minutes.
-func (p *panel) durationAxis(thresholdSeconds float64) axisScale {
+// percentileAxis marks the last bucket in a chart of a histogram's percentiles, and sets the unit. That is minutes if the threshold
+// is two minutes or more, because Grafana puts axis ticks at round numbers of seconds, which gives labels such as 16.7 minutes.
+func (p *panel) percentileAxis(histogram *metric.Def, thresholdSeconds float64) axisScale {
+	*p.Description += estimateNote + ` The highest value that a line can reach means "` + overLastBound(histogram) + `".`
 	if thresholdSeconds < 120 {
-		p.set(unit(unitSeconds))
+		p.set(unit(unitSeconds), markLastBucket(histogram, 1))
 		return 1
 	}
-	p.set(unit(unitMinutes))
+	p.set(unit(unitMinutes), markLastBucket(histogram, 60))
 	return 60
 }
 

@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	"github.com/grafana/grafana-foundation-sdk/go/prometheus"
@@ -97,32 +96,22 @@ func chartQuantile(q float64, s promql.Selector, w promql.Window, by ...metric.L
 	return quantile(q, s, w, by...).Where(">=", 0)
 }
 
-// lastBound returns the highest finite bucket bound of a histogram. Prometheus returns it for every quantile beyond it.
-func lastBound(histogram *metric.Def) float64 { return slices.Max(histogram.Buckets) }
-
 // overLastBound returns the text for a percentile in the last bucket of a histogram of seconds, such as "over 1 h".
 func overLastBound(histogram *metric.Def) string {
-	bound := time.Duration(lastBound(histogram) * float64(time.Second))
-	switch {
-	case bound%time.Hour == 0:
-		return fmt.Sprintf("over %v h", bound.Hours())
-	case bound%time.Minute == 0:
-		return fmt.Sprintf("over %v min", bound.Minutes())
+	switch seconds := int(slices.Max(histogram.Buckets)); {
+	case seconds%3600 == 0:
+		return fmt.Sprintf("over %d h", seconds/3600)
+	case seconds%60 == 0:
+		return fmt.Sprintf("over %d min", seconds/60)
+	default:
+		return fmt.Sprintf("over %d s", seconds)
 	}
-	return fmt.Sprintf("over %v s", math.Floor(bound.Seconds()))
 }
 
-// markLastBucket displays a percentile in a histogram's last bucket as a lower bound.
+// markLastBucket displays a histogram's highest finite bound as a lower bound, because Prometheus returns it for any higher percentile.
 func markLastBucket(histogram *metric.Def, scale axisScale) field {
-	bound := lastBound(histogram) / float64(scale)
+	bound := slices.Max(histogram.Buckets) / float64(scale)
 	return mapped(rangeMapping(bound, bound, overLastBound(histogram)), ifNull("–", neutral))
-}
-
-// asPercentileChart marks the last bucket of a histogram in a chart's axis, tooltip and description.
-func (p *panel) asPercentileChart(histogram *metric.Def, scale axisScale) *panel {
-	*p.Description += fmt.Sprintf("%s A line cannot rise beyond the last bucket, so its highest possible value means %q.",
-		estimateNote, overLastBound(histogram))
-	return p.set(markLastBucket(histogram, scale))
 }
 
 // percentileName returns the display name of a quantile, such as "p95" or "median".

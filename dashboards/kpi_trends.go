@@ -160,8 +160,7 @@ func (b *board) quantileTrend(title, what string, k collectors.KPI) *panel {
 
 	p := b.trend(title, "Median and "+name+" of "+what+". The alert watches the "+name+"."+trailingNote+minSampleNote(minSample, k)+
 		comparisonLineNote)
-	scale := p.durationAxis(alert.At)
-	p.asPercentileChart(histogram.Metric, scale)
+	scale := p.percentileAxis(histogram.Metric, alert.At)
 	line := func(q float64, s promql.Selector, w promql.Window, minSample float64) promql.Expr {
 		return quantile(q, s, b.sampled(w)).And(s.Count().In(b.sampled(w)).Where(">=", minSample))
 	}

@@ -82,12 +82,10 @@ func llmBoard(b *board) {
 			instant("cached input", b.total(share("", collectors.All(collectors.LLMCacheReadTokens), read.Numerator)),
 				units[collectors.UnitRatio]...).noValue(noModelCall),
 	)
-	b.line(8,
-		b.errorsChart(),
-		b.lines("LLM latency over time", "The 95th percentile (p95) of LLM call duration, for each provider and model.").
-			series(legendOf(providerModel...), chartQuantile(0.95, b.of(collectors.LLMDuration), promql.Interval, providerModel...)).
-			set(unit(unitSeconds)).asPercentileChart(collectors.LLMDuration, 1).chart(withoutFill).noValue(noModelCall),
-	)
+	latency := b.lines("LLM latency over time", "The 95th percentile (p95) of LLM call duration, for each provider and model.").
+		series(legendOf(providerModel...), chartQuantile(0.95, b.of(collectors.LLMDuration), promql.Interval, providerModel...))
+	latency.percentileAxis(collectors.LLMDuration, 0)
+	b.line(8, b.errorsChart(), latency.chart(withoutFill).noValue(noModelCall))
 	if tables := ofType(shared, "table"); len(tables) > 0 {
 		b.line(8, tables...)
 	}

@@ -44,7 +44,7 @@ func TestQueriesAreShort(t *testing.T) {
 	const perBucket = 100       // the service level reads a bucket as its third counter
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		if strings.Contains(where, "/Firing alerts/") { // most of this query finds the likely cause, and the time range of each link
-			require.LessOrEqual(t, len(q.Expr), 1620, where)
+			require.LessOrEqual(t, len(q.Expr), 1618, where)
 			return
 		}
 		if *q.LegendFormat == "above usual" { // this query has three counters in two periods, and looks for an incident

@@ -15,8 +15,7 @@ import (
 )
 
 // The trailing window of trends is the choice under "Smoothing". For "auto", it grows with the time range, unless the link of an
-// alert has named an incident. The window then suits that incident, until the user zooms out: an hour for a sudden incident, and
-// up to a day for a slow one.
+// alert has named an incident. The window then suits that incident, until the user zooms out.
 
 // autoSmoothingValue is the value of the option "auto". Like autoCompare, it is a valid duration with an unusual spelling.
 const autoSmoothingValue = "3h0m"
@@ -35,19 +34,15 @@ func (b *board) addSmoothingVariables() {
 	b.addVariable(b.trailingVariable())
 }
 
-// fixedWindows are in the menu whichever alerts exist. The links of older releases select the windows below an hour.
-var fixedWindows = []time.Duration{15 * time.Minute, 30 * time.Minute, 45 * time.Minute, 50 * time.Minute, 3 * time.Hour, 3 * day, 7 * day}
-
 // smoothingMenu includes the window of every alert's link, because Grafana before 11.3 resets a value that is not in the menu.
 func (b *board) smoothingMenu() dashboard.VariableModel {
 	views := rules.IncidentViews()
 	for _, a := range b.alertRules {
 		views = append(views, a.View())
 	}
-	var windows []rules.Duration
-	for _, w := range fixedWindows {
-		windows = append(windows, rules.Duration(w))
-	}
+	const minute, hour = rules.Duration(time.Minute), rules.Duration(time.Hour)
+	// The links of older releases select the windows below an hour.
+	windows := []rules.Duration{15 * minute, 30 * minute, 45 * minute, 50 * minute, 3 * hour, rules.Duration(3 * day), rules.Duration(7 * day)}
 	for _, view := range views {
 		if view.Window > 0 {
 			windows = append(windows, view.Window)
