@@ -153,9 +153,16 @@ func (f *AnalysisFlags) Format(warn WarnFunc) string {
 		warn(fmt.Sprintf("writing %s output to %s, because --format is not set; to write %s, add --format=%[3]s", f.formats[0], f.Output, ext))
 		return f.formats[0]
 	}
+	remedy := "to choose a format, set --format to one of: " + strings.Join(f.formats, ", ")
+	stem := strings.TrimSuffix(f.Output, filepath.Ext(f.Output))
+	switch {
+	case slices.Contains([]string{"pdf", "docx", "doc", "odt"}, ext) && slices.Contains(f.formats, "html"):
+		remedy = "for a page that a browser can print, use --output=" + stem + ".html"
+	case slices.Contains([]string{"xlsx", "xls", "ods"}, ext) && slices.Contains(f.formats, "csv"):
+		remedy = "for a spreadsheet, use --output=" + stem + ".csv"
+	}
 	if slices.Contains([]string{"csv", "json", "html", "xlsx", "xls", "ods", "pdf", "docx", "doc", "odt", "zip"}, ext) {
-		warn(fmt.Sprintf("writing %s output to %s, because %s is not a supported format; to choose a format, set --format to one of: %s",
-			f.formats[0], f.Output, ext, strings.Join(f.formats, ", ")))
+		warn(fmt.Sprintf("writing %s output to %s, because %s is not a supported format; %s", f.formats[0], f.Output, ext, remedy))
 	}
 	return f.formats[0]
 }

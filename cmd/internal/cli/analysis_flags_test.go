@@ -79,9 +79,14 @@ func TestFormatFollowsTheExtensionOfTheOutput(t *testing.T) {
 	}
 	check("a.json.gz", "table", "writing table output to a.json.gz, because --format is not set; to write json, add --format=json")
 	check("a.HTML.gz", "table", "writing table output to a.HTML.gz, because --format is not set; to write html, add --format=html")
-	for ext := range strings.FieldsSeq("xlsx xls ods pdf docx doc odt zip") {
-		check("a."+ext, "table", "writing table output to a."+ext+", because "+ext+" is not a supported format; to choose a format, "+
-			"set --format to one of: table, csv, json, html")
+	for extensions, remedy := range map[string]string{
+		"xlsx xls ods":     "for a spreadsheet, use --output=a.csv",
+		"pdf docx doc odt": "for a page that a browser can print, use --output=a.html",
+		"zip":              "to choose a format, set --format to one of: table, csv, json, html",
+	} {
+		for ext := range strings.FieldsSeq(extensions) {
+			check("a."+ext, "table", "writing table output to a."+ext+", because "+ext+" is not a supported format; "+remedy)
+		}
 	}
 	assert.Equal(t, "json", parse(t, addReportFlags, "--output=a.csv", "--format=json").Format(nil))
 }
