@@ -36,7 +36,7 @@ func formatDeclarations(m *Module) string {
 		}
 	}
 	for _, b := range m.Breakdowns {
-		fmt.Fprintf(&out, "table %s:%s\n", b.Title, formatNonZero("layout", b.Layout, "share", b.Share, "names", b.ValueNames, "remark", b.Remark != ""))
+		fmt.Fprintf(&out, "table %s:%s\n", b.Title, formatNonZero("layout", b.Layout, "share", b.Share, "remark", b.Remark != ""))
 		for _, d := range b.Dimensions {
 			fmt.Fprintf(&out, "  dimension %s: %s\n", d.Heading, d.Label.Name)
 		}

@@ -18,9 +18,6 @@ type Breakdown struct {
 	Layout      Layout
 	Share       Share
 	Splits      []Split
-	// ValueNames holds the display names of label values. They apply only to the table, because CSV and
-	// JSON output must keep their keys.
-	ValueNames map[string]string
 }
 
 // Split divides a KPI among the rows of a [Breakdown], so that a report can name the row in which the KPI changed.
@@ -137,8 +134,6 @@ func (b Breakdown) withShare() Breakdown { b.Share = Share{Heading: "Share"}; re
 func (b Breakdown) withShareOf(s Share) Breakdown { b.Share = s; return b }
 
 func (b Breakdown) remark(text string) Breakdown { b.Remark = text; return b }
-
-func (b Breakdown) naming(names map[string]string) Breakdown { b.ValueNames = names; return b }
 
 func (b Breakdown) shownAs(l Layout) Breakdown { b.Layout = l; return b }
 

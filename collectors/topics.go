@@ -34,7 +34,7 @@ var topicTable = breakdown("Topic outcomes",
 	column("Abandoned", countOf(abandonedWithTopic)).
 	column("Containment rate", topicRate(containedWithTopic)).
 	splitsOutcomes(topicRate(containedWithTopic), topicRate(escalatedWithTopic), topicRate(abandonedWithTopic)).
-	remark("Contained chats were answered, resolved or transferred. Unengaged chats count only in the column \"Chats\".")
+	remark("The containment rate includes resolved and transferred chats. Unengaged chats count only in the column \"Chats\".")
 
 var (
 	containedWithTopic = All(TopicChats).Is("outcome", session.Contained, session.Resolved, session.Transferred)

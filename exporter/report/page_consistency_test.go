@@ -10,6 +10,12 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+func TestTopicsHaveNoColumnThatAddsUpSeveralOutcomes(t *testing.T) {
+	r := simulatedPage(t)
+	assert.NotContains(t, render(t, r.HTML), ">Contained</th>")
+	assert.Contains(t, render(t, r.CSV), "Topic outcomes, Contained: ")
+}
+
 func TestOutcomeSharesAddUpToTheRates(t *testing.T) {
 	r := simulatedPage(t)
 	table := r.Tables[slices.IndexFunc(r.Tables, func(t Table) bool { return t.Title == "Chat outcomes" })]
@@ -18,7 +24,7 @@ func TestOutcomeSharesAddUpToTheRates(t *testing.T) {
 		chats[row[0].Text], shares[row[0].Text] = row[1].Value, row[2].Value
 	}
 	require.Positive(t, chats["unengaged"], "the test needs chats that the rates leave out")
-	assert.InDelta(t, findRow(t, r.Rows, "Containment rate").Value, shares["answered"]+shares["resolved"]+shares["transferred"], 1e-9)
+	assert.InDelta(t, findRow(t, r.Rows, "Containment rate").Value, shares["contained"]+shares["resolved"]+shares["transferred"], 1e-9)
 	assert.InDelta(t, findRow(t, r.Rows, "Abandonment rate").Value, shares["abandoned"], 1e-9)
 	assert.Contains(t, render(t, r.HTML), "so the total can differ from the number of chats that started in the period")
 	assert.Contains(t, render(t, r.CSV), `"Chat outcomes, Chats: contained"`, "the CSV keeps the name of the outcome")

@@ -153,6 +153,9 @@ func (b *builder) grid(breakdown *collectors.Breakdown, firstKPI int, groups [][
 	}
 	for i := range breakdown.Columns {
 		c := &breakdown.Columns[i]
+		if c.KPI.Name == "Topic outcomes, Contained" { // It adds up three outcomes under the name of one, but CSV and JSON must keep it.
+			continue
+		}
 		absent := math.NaN()
 		if c.KPI.Unit == collectors.UnitCount && !c.Optional {
 			absent = 0
@@ -237,7 +240,7 @@ func (g *grid) table(module string) Table {
 		var cells []Cell
 		for i, value := range splitLabels(row.item, len(g.labels)) {
 			name := collectors.KPI{GroupBy: g.labels[i : i+1]}.ItemName([]string{value})
-			cells = append(cells, textCell(cmp.Or(g.ValueNames[value], name, None)))
+			cells = append(cells, textCell(cmp.Or(name, None)))
 		}
 		for i, v := range row.values {
 			text := FormatValue(g.columns[i].unit, v)

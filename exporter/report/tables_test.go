@@ -53,7 +53,7 @@ func tableLines(r *Report, title string) []string {
 func TestTablesMatchTheEvents(t *testing.T) {
 	r := makeCharted(t, twoDays(), Options{Period: parsePeriod(t, "2026-11-10", "2026-11-10")})
 	for title, want := range map[string][]string{
-		"Chat outcomes": {"Outcome|Chats|Share of engaged chats", "escalated|3|60.0%", "answered|2|40.0%", "abandoned|0|0.0%",
+		"Chat outcomes": {"Outcome|Chats|Share of engaged chats", "escalated|3|60.0%", "contained|2|40.0%", "abandoned|0|0.0%",
 			"resolved|0|0.0%", "transferred|0|0.0%", "unengaged|0|excluded"},
 		"CSAT distribution": {"Score|Votes|Share", "1|0|0.0%", "2|0|0.0%", "3|1|33.3%", "4|1|33.3%", "5|1|33.3%"},
 		"Models": {"Provider|Model|Calls|Errors|Error rate|Cost EUR",
@@ -117,7 +117,7 @@ func TestTablesOfAChatLogKeepUnknownValuesUnknown(t *testing.T) {
 	r := questionsAndAnswers().report(t, charted)
 	require.Len(t, r.Tables, 1, "only the outcomes are known")
 	lines := tableLines(r, "Chat outcomes")
-	require.Contains(t, lines, "answered|6|100.0%")
+	require.Contains(t, lines, "contained|6|100.0%")
 	require.NotContains(t, strings.Join(lines, "\n"), "escalated")
 	require.Contains(t, render(t, r.CSV), "\"Chat outcomes, Chats: escalated\",count,,\r\n")
 }

@@ -121,7 +121,7 @@ func TestOutcomesAndCausesThatNoRowCanProduceAreUnknown(t *testing.T) {
 	l.exchange(logStart, "shop", "a", event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover})
 	r := l.report(t, readAs(ChatLog{}))
 	requireValues(t, r, map[string]string{"Chats with requests": "1", "Direct requests": "", "Requests after fallback": ""})
-	require.Equal(t, []string{"escalated|1|100.0%", "abandoned|0|0.0%", "answered|0|0.0%"}, tableLines(r, "Chat outcomes")[1:])
+	require.Equal(t, []string{"escalated|1|100.0%", "abandoned|0|0.0%", "contained|0|0.0%"}, tableLines(r, "Chat outcomes")[1:])
 	require.Contains(t, render(t, r.CSV), `"Chat outcomes, Chats: resolved",count,,`)
 	requireValues(t, l.report(t, readAs(ChatLog{HasFallbacks: true})),
 		map[string]string{"Direct requests": "1", "Requests after fallback": "0", "Requests after operator button": ""})
