@@ -49,6 +49,7 @@ func (r *Report) chart(row *Row) *htmlpage.Chart {
 	}
 	isTotal := row.Unit == collectors.UnitCount || row.Unit == collectors.UnitMoney
 	c := htmlpage.Plot{Title: row.KPI, Bars: isTotal && !row.rolling, Steps: r.chartSteps(row, values), Releases: r.releaseMarks(row)}
+	c.HasClockTimes = clockSteps[r.chartStep] != 0
 	c.Description = fmt.Sprintf("%s by %s. The lowest value is %s (%s), and the highest is %s (%s).", row.KPI, r.chartStep,
 		FormatValue(row.Unit, lowest), r.stepName(slices.Index(values, lowest)),
 		FormatValue(row.Unit, highest), r.stepName(slices.Index(values, highest)))

@@ -106,6 +106,15 @@ func TestPointIsNeverDrawnBeforeAReleaseInItsStep(t *testing.T) {
 	assert.Equal(t, []float64{c.Steps[1].Left, c.Steps[1].X}, []float64{c.Releases[0].At, c.Releases[1].At})
 }
 
+func TestReleaseIsDrawnAfterTheLabelOfItsHour(t *testing.T) {
+	r := &Report{Period: PeriodOf(inDecember(14), inDecember(14), time.UTC), result: &Result{}}
+	r.ChartSpans, r.chartStep = r.Period.chartSpans(hour)
+	r.Releases = []Release{{"shop", inDecember(14).Add(5*time.Hour + 6*time.Minute)}}
+	c := r.chart(&Row{Unit: collectors.UnitRatio, Previous: nan, ChartValues: slices.Repeat([]float64{0.1, 0.2}, 12)})
+	assert.Equal(t, htmlpage.Mark{At: c.Steps[5].Left, Text: "05:00"}, c.Dates[1])
+	assert.Greater(t, c.Releases[0].At, c.Dates[1].At)
+}
+
 func TestSparklineIsCenteredAndDampsNoise(t *testing.T) {
 	for want, values := range map[string][]float64{"M0 18h0M66 2h0L100 10": {10, nan, 30, 20}, "M0 10.8h0L100 9.2": {99, 100}} {
 		assert.Equal(t, want, chartedWeek(&Result{}).sparkline(&Row{ChartValues: values}).Path)

@@ -52,6 +52,7 @@ type Mark struct {
 type Plot struct {
 	Title, Description string
 	Bars               bool
+	HasClockTimes      bool // the label of a step names its start instead of the whole step
 	Steps              []Step
 	Ticks              []Mark // at least two values of the vertical axis, in ascending order
 	Previous           *Mark  // the value of the previous period; may be nil
@@ -95,8 +96,12 @@ func (plot *Plot) Chart() *Chart {
 			c.Segments = append(c.Segments, Segment{c.Steps[i-1], p})
 		}
 		c.Steps = append(c.Steps, p)
+		label := Mark{p.X, step.Date}
+		if plot.HasClockTimes {
+			label.At = p.Left
+		}
 		if i%labelEvery == 0 {
-			c.Dates = append(c.Dates, Mark{p.X, step.Date})
+			c.Dates = append(c.Dates, label)
 		}
 	}
 	for _, release := range plot.Releases {
