@@ -42,6 +42,8 @@ type Incident struct {
 type Cause struct {
 	Name     string // such as `topic "returns"`; empty if no single cause stands out
 	Evidence string // a sentence with figures
+
+	Topic, Tool string // the exact names of a topic and a tool in Name, if any
 }
 
 // Headline returns the result of the search as a sentence, or "" if nothing is known.

@@ -33,11 +33,13 @@ type ReleaseFinder func(bot string, span timetext.TimeRange) []time.Time
 
 // ListOptions configures a List.
 type ListOptions struct {
-	Cause     func(Subject) Cause // may be nil
-	Releases  ReleaseFinder       // may be nil
-	Zone      *time.Location      // the time zone of the report
-	HasReport bool                // whether the entries can link to the report
-	MaxBots   int
+	Cause        func(Subject) Cause // may be nil
+	Releases     ReleaseFinder       // may be nil
+	Zone         *time.Location      // the time zone of the report
+	HasReport    bool                // whether the entries can link to the report
+	HasDownloads bool                // whether the reader may download chats
+	Now          time.Time
+	MaxBots      int
 }
 
 // List has one entry for each bot with open incidents. The grouping is only for display, and does not affect alerts.
@@ -58,7 +60,8 @@ type botEntry struct {
 // causeGroup holds the incidents of a bot that have the same cause. The evidence is about the first incident.
 type causeGroup struct {
 	Cause
-	Symptoms [][]*row // the incidents of a symptom differ only in their channels
+	Since    time.Time // the earliest start
+	Symptoms [][]*row  // the incidents of a symptom differ only in their channels
 }
 
 type row struct {
@@ -86,11 +89,21 @@ func NewList(open []Incident, o ListOptions) List {
 }
 
 // FirstDay returns the first day of the report on an incident. The report has the week that ends with the incident's first day,
-// because a single day often has too few chats to compare, and a new exporter has no previous period.
+// because a shorter period often has too few chats to compare, and a new exporter has no previous period.
 func (l List) FirstDay(since time.Time) string {
 	const daysBefore = 6
 	year, month, day := since.In(l.Zone).Date()
 	return time.Date(year, month, day-daysBefore, 0, 0, 0, 0, time.UTC).Format(time.DateOnly)
+}
+
+// FirstDayOfBot is like FirstDay, but selects only today if that has all incidents and enough cases. Its report shows each hour.
+func (l List) FirstDayOfBot(bot botEntry) string {
+	day := bot.Earliest.In(l.Zone).Format(time.DateOnly)
+	hasEnoughCases := slices.ContainsFunc(bot.Rows, func(r *row) bool { return r.Observations >= collectors.MinSampleSize })
+	if hasEnoughCases && day == l.Now.In(l.Zone).Format(time.DateOnly) {
+		return day
+	}
+	return l.FirstDay(bot.Earliest)
 }
 
 // ReleasesNear names the releases of a bot around the start of an incident, or returns "". It includes later releases, because
@@ -105,7 +118,7 @@ func (l List) ReleasesNear(bot string, since time.Time) string {
 
 func newBotEntry(rows []*row) botEntry {
 	// Each start is an estimate, so the earliest of many is often far too early.
-	byStart := slices.SortedFunc(slices.Values(rows), func(a, b *row) int { return a.Since.Compare(b.Since) })
+	byStart := slices.SortedFunc(slices.Values(rows), compareStarts)
 	entry := botEntry{Name: rows[0].Bot, Since: byStart[len(rows)/2].Since, Earliest: byStart[0].Since}
 	entry.Rows, entry.MoreRows = Shorten(rows, maxRows)
 	room := maxSymptoms
@@ -113,10 +126,12 @@ func newBotEntry(rows []*row) botEntry {
 		symptoms, more := Shorten(groupBy(group, (*row).withoutChannel), max(room, 1)) // Every cause is visible.
 		room -= len(symptoms)
 		entry.MoreSymptoms += more
-		entry.Groups = append(entry.Groups, causeGroup{group[0].Cause, symptoms})
+		entry.Groups = append(entry.Groups, causeGroup{group[0].Cause, slices.MinFunc(group, compareStarts).Since, symptoms})
 	}
 	return entry
 }
+
+func compareStarts(a, b *row) int { return a.Since.Compare(b.Since) }
 
 // rank orders the incidents by how much they help a reader to act.
 func (r *row) rank() int {

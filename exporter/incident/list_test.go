@@ -37,7 +37,8 @@ func texts(page, tags string) (list []string) {
 
 func TestListGroupsIncidentsByBotAndCause(t *testing.T) {
 	causes := map[string]Cause{
-		"web": {`model "a"`, "On the web."}, "app": {`model "a"`, "In the app."}, "sms": {`topic "b"`, "By SMS."}, "voice": {"", "By voice."},
+		"web": {Name: `model "a"`, Evidence: "On the web."}, "app": {Name: `model "a"`, Evidence: "In the app."},
+		"sms": {Name: `topic "b"`, Evidence: "By SMS.", Topic: "b"}, "voice": {Evidence: "By voice."},
 	}
 	o := ListOptions{Zone: time.UTC, MaxBots: 2, Cause: func(s Subject) Cause { return causes[s.Channel] }}
 	recovering := rise("shop", "app", "handover")
@@ -47,13 +48,14 @@ func TestListGroupsIncidentsByBotAndCause(t *testing.T) {
 		rise("shop", "web", "handover"), rise("shop", "sms", "handover"), rise("shop", "web", "fallback"))
 	assert.Equal(t, []string{
 		"Bot shop, since about Mar 2 12:00 UTC",
-		"Handover rate is up on web, app (app looks usual again). Fallback rate is up on web.", `Likely cause: model "a". On the web.`,
+		"Handover rate is up on web, app. Fallback rate is up on web.", `Likely cause: model "a". On the web.`,
 		"Handover rate is up on sms.", `Likely cause: topic "b". By SMS.`,
 		"Handover rate is up on email.",
 		"Bot bank, since about Mar 2 12:00 UTC",
 		"Handover rate is up on voice.", "No single cause stands out so far.",
 	}, texts(page, "h3|p"))
 	assert.Len(t, texts(page, "li"), 6)
+	assert.Equal(t, 1, strings.Count(page, "usual again"), "only the details name a recovery")
 	assert.NotContains(t, page, "href", "the report is switched off")
 }
 
@@ -63,6 +65,19 @@ func TestLinksBeginSixDaysBeforeTheIncidentInTheZoneOfTheReport(t *testing.T) {
 		assert.Equal(t, []string{
 			"report?bot=a%26b%20%23&from=" + day + "&to=today", "report?bot=a%26b%20%23&channel=web&from=" + day + "&to=today",
 		}, regexp.MustCompile(`report\?[^"]*`).FindAllString(html.UnescapeString(page), -1))
+	}
+}
+
+func TestHeadingSelectsOnlyTodayIfTheIncidentBeganTodayAndHasEnoughCases(t *testing.T) {
+	for _, c := range []struct {
+		hoursLater   time.Duration
+		observations float64
+		want         string
+	}{{10, 30, "2026-03-02"}, {10, 29, "2026-02-24"}, {11, 30, "2026-02-24"}} {
+		i := rise("shop", "web", "handover")
+		i.Observations = c.observations
+		o := ListOptions{Zone: time.FixedZone("X", 3600), Now: noon.Add(c.hoursLater * time.Hour), HasReport: true, MaxBots: 1}
+		assert.Contains(t, render(t, o, i), `<h3><a href="report?bot=shop&amp;from=`+c.want+`&amp;to=today">`, "%+v", c)
 	}
 }
 
@@ -98,12 +113,36 @@ func TestHeadingNamesTheReleasesWithinADayOfTheStart(t *testing.T) {
 	}
 }
 
+func TestTopicOrToolThatIsTheCauseLinksToItsChats(t *testing.T) {
+	const start = "report?format=chats-excel&chats=active&bot=a%26b&from=2026-03-02T11%3a00%3a00Z"
+	for name, c := range map[string]struct {
+		cause        Cause
+		hasDownloads bool
+		want         string
+	}{
+		"a tool":            {Cause{Name: "x", Tool: "a+b&bot=c #"}, true, start + "&tool=a%2bb%26bot%3dc%20%23"},
+		"a topic":           {Cause{Name: "x", Topic: "returns"}, true, start + "&topics=returns"},
+		"both":              {Cause{Name: "x", Topic: "returns", Tool: "orders"}, true, start + "&topics=returns&tool=orders"},
+		"a model":           {Cause{Name: "x"}, true, ""},
+		"downloads are off": {Cause{Name: "x", Tool: "orders"}, false, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := ListOptions{Zone: time.UTC, HasDownloads: c.hasDownloads, MaxBots: 1, Cause: func(Subject) Cause { return c.cause }}
+			earlier := rise("a&b", "app", "handover")
+			earlier.Since = noon.Add(-time.Hour)
+			page := html.UnescapeString(render(t, o, rise("a&b", "web", "handover"), earlier))
+			assert.Equal(t, c.want, regexp.MustCompile(`report\?[^"]*`).FindString(page))
+		})
+	}
+}
+
 func TestNamesAndCausesStayText(t *testing.T) {
 	const markup = `"><img src=x>{{.}}`
-	o := ListOptions{Zone: time.UTC, HasReport: true, MaxBots: 1, Cause: func(Subject) Cause { return Cause{markup, markup} }}
+	cause := Cause{Name: markup, Evidence: markup, Topic: markup, Tool: markup}
+	o := ListOptions{Zone: time.UTC, HasReport: true, HasDownloads: true, MaxBots: 1, Cause: func(Subject) Cause { return cause }}
 	page := render(t, o, Incident{Subject: Subject{Bot: markup, Channel: markup, Tool: markup, Segment: markup, Evaluator: markup}})
 	assert.NotContains(t, page, "<img")
-	assert.Contains(t, texts(page, "p"), "Likely cause: "+markup+". "+markup)
+	assert.Contains(t, texts(page, "p"), "Likely cause: "+markup+". "+markup+" Download its open and closed chats for Excel")
 }
 
 func TestLongListIsShortenedWithoutLosingACause(t *testing.T) {
@@ -114,7 +153,7 @@ func TestLongListIsShortenedWithoutLosingACause(t *testing.T) {
 		open = append(open, i)
 	}
 	open = append(open, rise("shop", "web", "handover"))
-	causes := map[string]Cause{"handover": {"x", "Figures."}}
+	causes := map[string]Cause{"handover": {Name: "x", Evidence: "Figures."}}
 	o := ListOptions{Zone: time.UTC, MaxBots: 1, Cause: func(s Subject) Cause { return causes[s.KPI] }}
 	page := render(t, o, open...)
 	assert.Equal(t, 1, NewList(open, o).MoreBots)

@@ -2,6 +2,7 @@ package report
 
 import (
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
@@ -18,7 +19,7 @@ func (r *Report) Page(c htmlpage.Controls) (htmlpage.Parts, error) {
 	view := newForm(c, r.Period.requested)
 	view.Downloads = []htmlpage.Link{{Text: "CSV", URL: c.URL("page.csv")}, {Text: "JSON", URL: c.URL("json")}}
 	if r.hasDownloads() {
-		view.Downloads = append(view.Downloads, htmlpage.Link{Text: "closed chats", URL: r.chatsURL(c)})
+		view.Downloads = append(view.Downloads, htmlpage.Link{Text: "closed chats for Excel", URL: r.chatsURL(c)})
 	}
 	parts, err := r.page(view).Render()
 	parts.PeriodEnd = r.Period.requested.To
@@ -39,7 +40,12 @@ func (r *Report) page(controls *htmlpage.Form) *htmlpage.Document {
 	b := newPageBuilder(r, controls)
 	p := &htmlpage.Document{Title: r.title(), Controls: controls, Warnings: r.Warnings, About: r.result.About}
 	p.Zone = r.Period.From.Location().String()
-	p.Subtitle = strings.TrimSpace(r.comparisonNote() + " " + r.unequalPeriodsNote())
+	comparison := r.comparisonNote()
+	if start := r.lateStartNote(); start != "" && !b.compared { // Otherwise, the start of the data would appear twice.
+		comparison = start + " It has no comparison with the previous period."
+		p.Warnings = slices.DeleteFunc(slices.Clone(r.Warnings), func(text string) bool { return text == start })
+	}
+	p.Subtitle = strings.Join(nonEmpty([]string{comparison, r.unequalPeriodsNote(), r.partialDownloadsNote()}), " ")
 	p.Overview = b.overview()
 	p.Sections = b.sections()
 	p.DropDuplicateCharts()

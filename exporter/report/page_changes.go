@@ -40,7 +40,7 @@ func (b *pageBuilder) changeLists(s *summary) (lists []htmlpage.ChangeList) {
 
 func (b *pageBuilder) changeList(title, verdict string, group changeGroup) htmlpage.ChangeList {
 	list := htmlpage.ChangeList{Title: title, Verdict: verdict, Note: group.note}
-	for _, e := range b.timeline.episodes(group.changes) {
+	for _, e := range b.ongoingFirst(group.changes) {
 		v := b.incidentView(e, verdict)
 		list.Incidents = append(list.Incidents, v)
 		list.HasCommands = list.HasCommands || slices.ContainsFunc(v.Entries, func(c htmlpage.ChangeEntry) bool { return c.Command != "" })
@@ -156,9 +156,12 @@ func (b *pageBuilder) chartID(c *change) string {
 }
 
 // changeCharts returns the bots' charts of the changes, except those with the same ID as a chart in drawn.
-func (b *pageBuilder) changeCharts(changes []change, drawn []*htmlpage.Chart) (list []*htmlpage.Chart) {
-	for i := range changes {
-		c := &changes[i]
+func (b *pageBuilder) changeCharts(episodes []episode, drawn []*htmlpage.Chart) (list []*htmlpage.Chart) {
+	var changes []*change
+	for _, e := range episodes {
+		changes = append(changes, e.changes...)
+	}
+	for _, c := range changes {
 		id := b.chartID(c)
 		trend := b.chart(&c.series.row)
 		if trend == nil || slices.ContainsFunc(drawn, func(other *htmlpage.Chart) bool { return other.ID == id }) {

@@ -41,13 +41,13 @@ func (p *plan) channelTable() *Table {
 	}
 	t := byChannel.botTable(len(byChannel.bots))
 	t.Title = "Channels of " + p.main.bots[0]
-	t.Note = p.main.containmentNote() // the note is about bots, not channels
 	return &t
 }
 
 // channelView returns the view of the table of channels. On a served page, the name of a channel links to its own page.
-func (b *pageBuilder) channelView() htmlpage.Table {
+func (b *pageBuilder) channelView(noteOnBot string) htmlpage.Table {
 	v := b.table(*b.channels, 0)
+	v.Note = noteOnBot
 	if b.controls == nil {
 		return v
 	}

@@ -2,7 +2,6 @@ package report
 
 import (
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 
@@ -22,10 +21,15 @@ var (
 	Outcomes      = metric.EnumLabel[session.Outcome]("outcome").Values
 )
 
-// ChatFilter selects the closed chats that a row of a table counts. An empty field matches all chats.
-type ChatFilter struct{ Feedback, Outcome, Topic, Segment string }
+// ChatFilter selects the chats of a download. An empty field matches all chats.
+type ChatFilter struct {
+	Feedback, Outcome, Topic, Segment string
+	AnyTopic, Tool                    string // a topic that the chat had at any time, and a tool that it called
+	// Active selects the chats that were active in the period, even if they are still open, instead of the chats that closed in it.
+	Active bool
+}
 
-// Matches reports whether a chat passes the filter.
+// Matches reports whether the summary of a chat passes the filter. It does not check the fields AnyTopic, Tool and Active.
 func (f ChatFilter) Matches(c *session.Chat) bool {
 	fits := func(wanted, value string) bool { return wanted == "" || wanted == value }
 	fitsNames := fits(f.Topic, c.Topic) && fits(f.Segment, c.Segment)
@@ -35,37 +39,50 @@ func (f ChatFilter) Matches(c *session.Chat) bool {
 // FormatChatsExcel is the format of the page's downloads of chats. Unlike plain CSV, it keeps Excel from converting numeric IDs.
 const FormatChatsExcel = "chats-excel"
 
-// chatParameters has the query parameter that selects the chats of a row, for each table that counts closed chats. The titles are
+// chatParameters has the start of the query that selects the chats of a row, for each table that leads to chats. The titles are
 // spelled out, so that this package compiles without their modules.
 var chatParameters = map[string]string{
-	"Chats by feedback": "feedback", "Chat outcomes": "outcome", "Topic outcomes": "topic", "Segments": "segment",
+	"Chats by feedback": "feedback=", "Chat outcomes": "outcome=", "Topic outcomes": "topic=", "Segments": "segment=",
+	"Tools": "chats=active&tool=", // A call counts when it happens, and not when its chat closes.
 }
 
-// chatsExport returns the note on how to get the chats of a section, or nil if the section needs none.
-func (b *pageBuilder) chatsExport(kpis [][]Row, tables []htmlpage.Table) *htmlpage.ChatsExport {
-	if !b.DownloadsSince.IsZero() {
-		return b.downloadsNote(tables)
-	}
-	if rowsOfKPI(kpis, "Negative feedback") == nil {
+// chatsExport returns the note on how to export the chats of a feedback type, or nil if the section needs none.
+func (b *pageBuilder) chatsExport(kpis [][]Row) *htmlpage.ChatsExport {
+	if !b.DownloadsSince.IsZero() || rowsOfKPI(kpis, "Negative feedback") == nil {
 		return nil
 	}
-	export := &htmlpage.ChatsExport{Types: strings.Join(FeedbackTypes, ", "), IsServed: b.controls != nil}
+	export := &htmlpage.ChatsExport{Types: strings.Join(FeedbackTypes, ", ")}
 	if b.Chats != nil {
 		export.Command = b.Chats(b.filter, b.Period.TimeRange)
 	}
 	return export
 }
 
-func (b *pageBuilder) downloadsNote(tables []htmlpage.Table) *htmlpage.ChatsExport {
-	i := slices.IndexFunc(tables, func(t htmlpage.Table) bool { return chatParameters[t.Title] != "" })
-	if i < 0 {
-		return nil
+// downloadsNote says how to download chats, or why that is not possible. It returns "" for a file.
+func (b *pageBuilder) downloadsNote() string {
+	switch {
+	case b.controls == nil:
+		return ""
+	case b.DownloadsSince.IsZero():
+		return "For chat downloads, the exporter needs --web.enable-chat-downloads, authentication for remote readers, and a reachable stream."
+	case !b.hasDownloads():
+		return "The chats cannot be downloaded, because the stored events reach back only to " + b.moment(b.DownloadsSince) + "."
 	}
-	since := b.DownloadsSince.In(b.Period.From.Location())
-	return &htmlpage.ChatsExport{
-		Table: tables[i].Title, Since: since.Format(momentLayout), HasLinks: b.hasDownloads(), IsPartial: since.After(b.Period.From),
-		HasOtherSource: b.IsFromPrometheus,
+	note := "Click an outcome, a topic, a segment or a feedback type in a table to download its closed chats for Excel. " +
+		"The downloads of a tool and of a likely cause also have the chats that are still open."
+	if b.IsFromPrometheus {
+		note += " Totals can differ, because the tables come from Prometheus, and downloads from this exporter's stream or partition."
 	}
+	return note
+}
+
+// partialDownloadsNote returns a warning if the events of the period have partly expired, and "" otherwise.
+func (r *Report) partialDownloadsNote() string {
+	dataStart := r.Period.From.Add(r.lateStart().Length())
+	if !r.hasDownloads() || !r.DownloadsSince.After(dataStart) {
+		return ""
+	}
+	return "The stored events reach back to " + r.moment(r.DownloadsSince) + ", so downloads lack earlier chats."
 }
 
 func (r *Report) hasDownloads() bool {
@@ -80,7 +97,7 @@ func (r *Report) chatsURL(request htmlpage.Controls) string {
 	return request.URL(FormatChatsExcel)
 }
 
-// linkToChats links each row of a table to the download of its chats, if the table counts closed chats.
+// linkToChats links each row of a table to the download of its chats, if the table leads to chats.
 func (b *pageBuilder) linkToChats(view *htmlpage.Table, items []string) {
 	parameter := chatParameters[view.Title]
 	if parameter == "" || b.controls == nil || !b.hasDownloads() {
@@ -93,6 +110,6 @@ func (b *pageBuilder) linkToChats(view *htmlpage.Table, items []string) {
 				", but downloads have them under their own names.")
 			continue
 		}
-		name.URL = b.chatsURL(b.controls.Request) + "&" + parameter + "=" + url.QueryEscape(items[i])
+		name.URL = b.chatsURL(b.controls.Request) + "&" + parameter + url.QueryEscape(items[i])
 	}
 }

@@ -24,6 +24,5 @@ func TestPageSaysWhyDownloadsCanDifferFromATable(t *testing.T) {
 		table.Rows[0].Cells[0].URL)
 	assert.Empty(t, table.Rows[1].Cells[0].URL)
 	assert.Equal(t, "Chats beyond the limit on names are counted as (other), but downloads have them under their own names.", table.Note)
-	assert.Equal(t, &htmlpage.ChatsExport{Table: "Segments", Since: start.Format(momentLayout), HasLinks: true, HasOtherSource: true},
-		b.chatsExport(nil, []htmlpage.Table{table}))
+	assert.Contains(t, b.downloadsNote(), "Totals can differ, because the tables come from Prometheus")
 }

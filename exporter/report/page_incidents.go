@@ -2,10 +2,22 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 )
+
+// ongoingFirst returns the episodes of the changes. If a served page reaches until now, the episodes of its last steps come first.
+func (b *pageBuilder) ongoingFirst(changes []change) []episode {
+	const lastSteps = 2 // The last step can have too few cases to be part of an episode.
+	age := func(e episode) int { return min(b.timeline.steps-e.steps.end, lastSteps) }
+	list := b.timeline.episodes(changes)
+	if b.controls != nil && b.controls.Request.Now.Sub(b.Period.To) < time.Hour {
+		slices.SortStableFunc(list, func(x, y episode) int { return age(x) - age(y) })
+	}
+	return list
+}
 
 func (b *pageBuilder) incidentView(e episode, verdict string) htmlpage.Incident {
 	first := e.changes[0]

@@ -47,8 +47,32 @@ func incidentsOfWeek(request htmlpage.Controls, releases []Release, changes ...c
 	r := weekReport(&Result{})
 	r.timeline = newTimeline(r.Period, Day)
 	r.Releases = releases
-	request.Now = pageNow
+	request.Now = inDecember(28)
 	return newPageBuilder(r, newForm(request, r.Period.TimeRange)).changeList("", "", changeGroup{changes: changes}).Incidents
+}
+
+func TestOngoingIncidentAndItsChartsComeFirst(t *testing.T) {
+	r := chartedWeek(&Result{})
+	r.timeline = newTimeline(r.Period, Day)
+	changes := []change{changeOnDays("bank", "A", 18, 18), changeOnDays("bank", "B", 20, 20), changeOnDays("bank", "C", 18, 18),
+		changeOnDays("bank", "D", 19, 19)}
+	for _, c := range changes {
+		c.series.row = Row{KPI: c.KPI, ChartValues: []float64{1, 1, 1, 1, 2, 1, 2}}
+	}
+	for now, want := range map[float64]string{21: "BDAC", 21.04: "BDAC", 21.05: "ACBD"} {
+		b := newPageBuilder(r, newForm(htmlpage.Controls{Now: inDecember(now)}, r.Period.TimeRange))
+		var listed, charted string
+		for _, incident := range b.changeList("", "", changeGroup{changes: changes}).Incidents {
+			for _, entry := range incident.Entries {
+				listed += entry.Name
+			}
+		}
+		for _, c := range b.changeCharts(b.ongoingFirst(changes), nil) {
+			charted += c.Title
+		}
+		assert.Equal(t, want, listed, now)
+		assert.Equal(t, want, charted, now)
+	}
 }
 
 func TestChangesOfOneIncidentShareAHeading(t *testing.T) {

@@ -35,12 +35,13 @@ func (b *pageBuilder) overview() *htmlpage.Overview {
 	for i := range summary.tables {
 		o.Tables = append(o.Tables, b.summaryTable(&summary.tables[i]))
 	}
-	// The remaining charts show when the most significant changes happened.
-	changed := b.changeCharts(slices.Concat(summary.worse.changes, summary.better.changes), o.Charts)
+	// The remaining charts show when the first of the listed changes happened.
+	worse := b.ongoingFirst(summary.worse.changes)
+	changed := b.changeCharts(slices.Concat(worse, b.ongoingFirst(summary.better.changes)), o.Charts)
 	room := max(0, maxOverviewCharts-len(o.Charts))
 	o.Charts = append(o.Charts, changed[:min(len(changed), room)]...)
 	if b.controls == nil || b.filter.Bot != "" { // Otherwise, the links lead to the page of a bot.
-		o.WorseCharts = b.changeCharts(summary.worse.changes, o.Charts)
+		o.WorseCharts = b.changeCharts(worse, o.Charts)
 	}
 	return o
 }
@@ -52,7 +53,7 @@ func (b *pageBuilder) card(rows []Row) htmlpage.Card {
 	figures := b.figures(rows)
 	shown := min(len(figures), maxCardFigures)
 	c := htmlpage.Card{Name: rows[0].KPI, Hint: rows[0].description, Figures: figures[:shown], More: len(figures) - shown}
-	if rows[0].isOf(collectors.Containment.Name) {
+	if rows[0].isOf(collectors.Containment.Name) && b.hasNoteOnCard() {
 		c.Note = b.containmentNote()
 	}
 	if !b.isEmptyModule(rows[0].Module) {
@@ -61,10 +62,19 @@ func (b *pageBuilder) card(rows []Row) htmlpage.Card {
 	return c
 }
 
+// hasNoteOnCard reports whether the containment note is on the card instead of below the table of bots. With several bots, it may
+// concern only a small part of the card's value.
+func (b *pageBuilder) hasNoteOnCard() bool {
+	return len(b.bots) == 1 && !b.omitsMainKPI(&collectors.Containment)
+}
+
 // summaryTable returns the view of a table of the summary. On a served page, the name of a bot links to its own page.
 func (b *pageBuilder) summaryTable(t *Table) htmlpage.Table {
+	if t.ofBots && b.hasNoteOnCard() {
+		t.Note = ""
+	}
 	if t.ofBots && b.channels != nil { // The row of the only bot would repeat the cards.
-		return b.channelView()
+		return b.channelView(t.Note)
 	}
 	v := b.table(*t, 0)
 	if t.ofBots && b.controls != nil {

@@ -94,7 +94,7 @@ func (b *pageBuilder) section(module string, kpis [][]Row) htmlpage.Section {
 		}
 		s.Tables = append(s.Tables, view)
 	}
-	s.Export = b.chatsExport(kpis, s.Tables)
+	s.Export = b.chatsExport(kpis)
 	// Below a short list of figures, the chart leaves room for a table next to it.
 	s.Stacked = len(s.Tables) > 0 && s.Tables[0].Width != "full" && len(s.Figures) > 0 && len(s.Figures) <= maxStackedFigures
 	s.Chart = b.leadChart(kpis)
@@ -158,7 +158,7 @@ func (b *pageBuilder) listTable(rows []Row) htmlpage.Table {
 
 // notes returns the remarks at the end of the page.
 func (b *pageBuilder) notes() []string {
-	list := append(nonEmpty([]string{b.changeNote()}), b.Report.notes()...)
+	list := append(nonEmpty([]string{b.downloadsNote(), b.changeNote()}), b.Report.notes()...)
 	if _, missing := b.comparisonGap(); !missing && b.compared {
 		list = append(list, `A change is marked "better" or "worse" only if it is statistically significant, which is checked `+
 			`for most rates, scores, waiting times and lost chats. It is not checked for rates of users, because both periods have many `+

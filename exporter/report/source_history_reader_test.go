@@ -68,7 +68,9 @@ func TestUnreadableFileAtEitherEndIsAGap(t *testing.T) {
 	}
 	o := Options{Period: PeriodOf(inDecember(7), inDecember(11), time.UTC)}
 	r := mustMake(t, h, o)
-	assert.Equal(t, want, r.page(nil).Warnings)
+	assert.Equal(t, want, r.Warnings)
+	assert.Equal(t, want[0]+" It has no comparison with the previous period.", r.page(nil).Subtitle)
+	assert.Equal(t, want[1:], r.page(nil).Warnings)
 	assert.Equal(t, "12,", valueOf(t, r, "Messages"))
 	for _, files := range [][]history.File{nil, h.Files[:1]} {
 		_, err := Make(t.Context(), &HistorySource{Files: files}, o)

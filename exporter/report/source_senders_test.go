@@ -3,6 +3,7 @@ package report
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -46,7 +47,8 @@ func TestContainmentOfABotWithoutHandoversHasANoteInEverySource(t *testing.T) {
 					return
 				}
 				card := regexp.MustCompile(`(?s)>Containment rate</a></h2>.*?</div>`).FindString(page)
-				require.Contains(t, card, want)
+				require.Equal(t, 1, strings.Count(page, `<p class="note">`+want))
+				require.Equal(t, bot != "", strings.Contains(card, want), "with several bots, the note is below their table")
 			})
 		}
 	}

@@ -54,6 +54,10 @@ type Options struct {
 	Report      http.Handler // serves /report; if it is nil, the page is disabled
 	StatusPage  StatusPage
 	Receiver    *url.URL // URL of the receiver in this process; may be nil
+
+	// The requests that AllowsChats accepts get StatusPageWithChats, which links to downloads of chats. Both may be nil.
+	AllowsChats         func(*http.Request) bool
+	StatusPageWithChats StatusPage
 }
 
 // StatusPage renders the pages that show a snapshot of the KPIs. CSV and JSON are called only while the engine serves KPIs.
@@ -79,7 +83,7 @@ func Handler(e Engine, o Options) http.Handler {
 	mux.Handle("GET /kpis.csv", newKPIHandler(g, "text/csv; charset=utf-8; header=present", o.StatusPage.CSV))
 	mux.Handle("GET /kpis.json", newKPIHandler(g, "application/json", o.StatusPage.JSON))
 	mux.Handle("GET /report", reportPage(o.Report))
-	mux.Handle("GET /{$}", newStatusHandler(g, o.StatusPage))
+	mux.Handle("GET /{$}", statusPageByAccess(g, o))
 	return recoverPanics(pointToReceiver(mux, o.Receiver), o.Log)
 }
 

@@ -107,6 +107,8 @@ func followIncidentLinks(t *testing.T, get func(path string) string, story demoS
 		}
 		assert.Regexp(t, "Tool error rate [^A-Z]* mostly in tool accounts", worse, link)
 		assert.Contains(t, worse, release, link)
+		beforeIncident, _, _ := strings.Cut(worse, release)
+		assert.NotContains(t, beforeIncident, "%", "another incident comes first in %s", link)
 	}
 }
 

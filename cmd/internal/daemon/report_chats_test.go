@@ -26,9 +26,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/console"
+	"github.com/bot-exporter/bot-exporter/exporter/incident"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/web"
 	"github.com/bot-exporter/bot-exporter/exporter/web/reportpage"
 )
 
@@ -62,7 +64,7 @@ func ratedChats(t *testing.T) (server, day string) {
 }
 
 var (
-	linkToAllChats = regexp.MustCompile(`<a href="([^"]*)">Download closed chats</a>`)
+	linkToAllChats = regexp.MustCompile(`<a href="([^"]*)">Download closed chats for Excel</a>`)
 	linkToChats    = regexp.MustCompile(`<a href="(report[^"]*format=chats[^"]*)">([^<]+)</a></th>(.*)`)
 	firstCount     = regexp.MustCompile(`>(\d+)</td>`)
 )
@@ -123,7 +125,7 @@ func TestDownloadHasTheChatsThatThePageCounts(t *testing.T) {
 
 	plain := address + "/report?format=chats&" + period
 	assert.Equal(t, []string{"overnight", "'=1+1", "by-sms", "of-bank", "ends-at-midnight"}, chatIDs(t, plain+"&feedback=only_negative"))
-	for query, want := range map[string]int{"&feedback=bad": 400, "&outcome=bad": 400, "&bot=x": 404, "&bot=bank&channel=sms": 200} {
+	for query, want := range map[string]int{"&feedback=bad": 400, "&outcome=bad": 400, "&chats=bad": 400, "&bot=x": 404, "&bot=bank&channel=sms": 200} {
 		status, text := request(t, http.MethodGet, plain+query, "")
 		assert.Equal(t, want, status, text)
 	}
@@ -166,14 +168,14 @@ func TestPageSaysHowFarBackDownloadsReach(t *testing.T) {
 	server, day := ratedChats(t)
 	address, _ := parseDaemon(t, "--nats.url="+server, "--storage.path="+t.TempDir(), enableDownloads, onLoopback).start(t)
 	complete := get(t, address+"/report?from="+day)
-	assert.Contains(t, complete, "so chats that began earlier are incomplete or missing")
-	assert.Contains(t, complete, "bot-exporter chats lists open chats too")
+	assert.NotContains(t, complete, "reach back")
+	assert.Equal(t, 1, strings.Count(complete, "to download its closed chats"))
 
 	_, js := connect(t, server)
 	require.NoError(t, js.PurgeStream(cli.DefaultStream, &nats.StreamPurgeRequest{Keep: 3}))
 	since := today.AddDate(0, 0, -2).Format("2 January 2006") + ", 01:00"
 
-	assert.Contains(t, get(t, address+"/report?from=7d"), "reach back to "+since+", so downloads lack earlier chats")
+	assert.Equal(t, 1, strings.Count(get(t, address+"/report?from=7d"), "reach back to "+since+", so downloads lack earlier chats"))
 	expired := address + "/report?from=" + day + "&to=" + day
 	assert.Contains(t, get(t, expired), "cannot be downloaded, because the stored events reach back only to "+since)
 	assert.NotContains(t, get(t, expired), "format=chats")
@@ -301,6 +303,62 @@ func TestProxyGetsNeitherChatsNorLinksToThem(t *testing.T) {
 	assert.Equal(t, http.StatusForbidden, status)
 	assert.Contains(t, text, "only authentication protects a download behind a proxy")
 	assert.Contains(t, text, "Authorization header")
+}
+
+func TestCauseAndToolLeadToOpenChatsIfTheReaderMayDownloadThem(t *testing.T) {
+	const tool = "=a&b <c>"
+	var events strings.Builder
+	var open []string
+	now := time.Now()
+	call := func(age time.Duration, chat, fields string) {
+		now = now.Add(time.Second) // The time is part of the event's ID.
+		events.WriteString(analysistest.EventLine(now.Add(-age), "/test shop whatsapp "+chat, "message.user", ""))
+		events.WriteString(analysistest.EventLine(now.Add(-age), "/test shop whatsapp "+chat, "tool.called", fields))
+	}
+	for i := range 100 {
+		call(50*time.Hour, "old"+strconv.Itoa(i), `,"tool":"`+tool+`"`)
+	}
+	for i := range 100 {
+		call(time.Hour, "open"+strconv.Itoa(i), `,"tool":"`+tool+`","error":"timeout"`)
+		open = append(open, `="open`+strconv.Itoa(i)+`"`)
+	}
+	call(time.Hour, "unaffected", `,"tool":"search"`)
+	server := analysistest.ServeEvents(t, events.String()).URL()
+	serve := func(flags ...string) string {
+		d := parseDaemon(t, append(flags, "--nats.url="+server, "--storage.path="+t.TempDir(), onLoopback)...)
+		nc, _ := connect(t, server)
+		eng, store := d.startEngine(t, testStream{nc: nc})
+		d.pageOptions.Cause = func(incident.Subject) incident.Cause { return incident.Cause{Name: "a tool", Tool: tool} }
+		d.configurePages(eng, store)
+		t.Cleanup(d.reporter.Close)
+		pages := httptest.NewServer(web.Handler(eng, d.webOptions))
+		t.Cleanup(pages.Close)
+		return pages.URL
+	}
+	address := serve(enableDownloads)
+	target, err := url.Parse(address)
+	require.NoError(t, err)
+	proxy := httptest.NewServer(httputil.NewSingleHostReverseProxy(target))
+	defer proxy.Close()
+	withoutDownloads := serve()
+
+	linkOfTool := regexp.MustCompile(`href="([^"]*tool=%3[dD]a[^"]*)"`)
+	for path, want := range map[string]int{"/": 1, "/report?from=yesterday": 2} {
+		links := linkOfTool.FindAllStringSubmatch(get(t, address+path), -1)
+		require.Len(t, links, want, path)
+		for _, link := range links {
+			download := "/" + html.UnescapeString(link[1])
+			assert.Equal(t, open, chatIDs(t, address+download), download)
+			status, _ := request(t, http.MethodGet, proxy.URL+download, "")
+			assert.Equal(t, http.StatusForbidden, status)
+		}
+		for _, other := range []string{proxy.URL, withoutDownloads} {
+			page := get(t, other+path)
+			assert.Contains(t, page, "Likely cause: a tool.")
+			assert.NotContains(t, page, "format=chats")
+		}
+	}
+	assert.NotContains(t, chatIDs(t, address+"/report?format=chats&from=2h"), "open0", "by default, a download has only closed chats")
 }
 
 func TestStartWarnsIfDownloadsHaveNoAuthentication(t *testing.T) {

@@ -51,6 +51,10 @@ func (d *daemon) configurePages(eng *engine.Engine, store engine.Store) (fill *h
 	if d.reporter != nil {
 		o.HasReport = true
 		d.webOptions.Report = d.reporter.Handler(eng)
+		withChats := *o
+		withChats.HasDownloads = true
+		d.webOptions.StatusPageWithChats = statuspage.New(eng, d.watcher, withChats)
+		d.webOptions.AllowsChats = d.reporter.AllowsChats
 	}
 	d.webOptions.Log = d.log.Logger
 	d.webOptions.Receiver = o.Receiver

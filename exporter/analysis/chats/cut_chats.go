@@ -6,7 +6,6 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // afterClose is how long a closed chat can still affect the next chat with its ID, as it does if a postscript follows.
@@ -40,6 +39,7 @@ type cutChats struct {
 	timeouts func(channel string) session.Timeouts
 	from, to int64 // the period
 	silence  int64 // see silenceAfter; for any channel
+	active   bool  // the chats that close after the period count too
 	found    func()
 
 	chats     doubts // the event may continue an earlier chat
@@ -49,10 +49,11 @@ type cutChats struct {
 }
 
 // watchCutChats calls found as soon as a chat of the period may have begun before start.
-func watchCutChats(r *Reader, cfg *session.Config, start time.Time, period timetext.TimeRange, found func()) {
+func watchCutChats(r *Reader, cfg *session.Config, start time.Time, table Table, found func()) {
+	period := table.Closed
 	silence := silenceAfter(cfg.LongestTimeout(), cfg)
 	w := &cutChats{
-		reader: r, cfg: cfg, timeouts: cfg.TimeoutsByChannel(), found: found,
+		reader: r, cfg: cfg, timeouts: cfg.TimeoutsByChannel(), found: found, active: table.Of.Active,
 		from: period.From.UnixNano(), to: period.To.UnixNano(), silence: int64(silence), deadline: start.Add(silence).UnixNano(),
 		chats:   doubts{start.Add(silence).UnixNano(), map[string]int64{}},
 		origins: doubts{start.Add(cfg.OriginRetention()).UnixNano(), map[string]int64{}},
@@ -108,6 +109,10 @@ func (w *cutChats) observe(c *Record, f *session.Fact) {
 		return
 	}
 	c.isCut = true
+	mayHaveStarted := c.End.Started || !w.timeouts(f.Channel).UserSession
+	if w.active && mayHaveStarted && f.Clock >= w.from && c.Start <= w.to {
+		w.found()
+	}
 	if f.Kind == event.ChatEnded {
 		w.chats.set(f.Chat, f.Clock+int64(afterClose))
 	} else if f.Kind.Has(event.KeepsChatOpen) {

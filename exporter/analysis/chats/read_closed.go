@@ -46,7 +46,7 @@ func ReadClosed(ctx context.Context, cfg collectors.Config, stream Stream, of re
 		rows.keeps = table.selects
 		attempt, cancel := context.WithCancelCause(ctx)
 		if span.From.After(stream.Since) {
-			watchCutChats(rows.Reader, c, span.From, table.Closed, func() { cancel(errStartedTooLate) })
+			watchCutChats(rows.Reader, c, span.From, table, func() { cancel(errStartedTooLate) })
 		}
 		err := stream.Read(attempt, set, span)
 		cancel(nil)

@@ -63,6 +63,7 @@ func finishedCSV(t *testing.T, rows *Rows, table Table) (string, int) {
 
 type partialRead struct {
 	rows, kept int
+	ids        []string
 	span       timetext.TimeRange // of the last attempt
 }
 
@@ -92,6 +93,9 @@ func compareWithWholeStream(t *testing.T, events []event.Event, table Table) (re
 	result.kept = len(rows.closed)
 	got, n := finishedCSV(t, rows, table)
 	result.rows = n
+	for _, line := range strings.Split(got, "\n")[1 : n+1] {
+		result.ids = append(result.ids, strings.Split(line, ",")[slices.Index(attributeColumns, "chat")])
+	}
 	require.Equal(t, want, got)
 	return result
 }
@@ -174,6 +178,40 @@ func TestReadClosedKeepsOnlyTheSelectedChats(t *testing.T) {
 	assert.Equal(t, 1, read.kept)
 }
 
+func TestActiveChatsIncludeThoseThatAreStillOpen(t *testing.T) {
+	events := storyOfDays(t, `
+		29 20:00:00 shop sms quiet message.user "user":"ada","topic":"returns"
+		1-35 08:00:00 shop sms weeks message.user "user":"bob"
+		1-35 20:00:00 shop sms weeks message.user "user":"bob"
+		30 09:00:00 shop web closed message.user "user":"cy","topic":"returns"
+		30 09:00:01 shop web closed tool.called "tool":"orders"
+		30 09:00:02 shop web closed message.bot "topic":"goodbye"
+		30 10:00:00 shop sms unheard message.bot "proactive":true
+		30 23:50:00 shop web late message.user "user":"dan"
+		30 23:50:01 shop web late tool.called "tool":"search"
+		39 22:50:00 shop web open message.user "user":"eve","topic":"returns"
+		39 22:50:01 shop web open tool.called "tool":"orders","error":"timeout"`, true)
+	for name, c := range map[string]struct {
+		day  int
+		of   report.ChatFilter
+		want []string
+	}{
+		"closed":                  {30, report.ChatFilter{}, []string{"closed", "quiet"}},
+		"active":                  {30, report.ChatFilter{Active: true}, []string{"closed", "late", "weeks"}},
+		"a tool":                  {30, report.ChatFilter{Active: true, Tool: "orders"}, []string{"closed"}},
+		"an earlier topic":        {30, report.ChatFilter{Active: true, AnyTopic: "returns"}, []string{"closed"}},
+		"an open chat":            {39, report.ChatFilter{Active: true, Tool: "orders", AnyTopic: "returns"}, []string{"open"}},
+		"it has no outcome yet":   {39, report.ChatFilter{Active: true, Outcome: "abandoned"}, nil},
+		"it is not a closed chat": {39, report.ChatFilter{Tool: "orders"}, nil},
+		"a topic is not a tool":   {39, report.ChatFilter{Active: true, Tool: "returns"}, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			read := compareWithWholeStream(t, events, Table{Closed: dayOfStory(c.day), Of: c.of})
+			assert.ElementsMatch(t, c.want, read.ids)
+		})
+	}
+}
+
 func TestReadClosedGivesTheRowsOfTheWholeStreamForRandomTraffic(t *testing.T) {
 	var rows, partial int
 	for seed := range uint64(3) {
@@ -185,6 +223,9 @@ func TestReadClosedGivesTheRowsOfTheWholeStreamForRandomTraffic(t *testing.T) {
 		}
 		for n := 5; n < 25; n += 2 {
 			read := compareWithWholeStream(t, events, Table{Closed: dayOfStory(n)})
+			if n%3 == 0 {
+				compareWithWholeStream(t, events, Table{Closed: dayOfStory(n), Of: report.ChatFilter{Active: true}})
+			}
 			rows += read.rows
 			if read.span.From.After(trafficStart) {
 				partial++

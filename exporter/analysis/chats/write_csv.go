@@ -16,7 +16,7 @@ import (
 // Table selects the rows and the format of the exported table.
 type Table struct {
 	Span     timetext.TimeRange // only chats that started within this range are written
-	Closed   timetext.TimeRange // if set, only chats that a report on this period counts as closed are written
+	Closed   timetext.TimeRange // if set, only chats that a report on this period counts as closed are written; but see Of.Active
 	Feedback []string           // if not empty, only chats with one of these values in the column "feedback" are written
 	Of       report.ChatFilter  // applies only together with Closed
 	Zone     *time.Location     // time zone of the start times
@@ -25,22 +25,41 @@ type Table struct {
 	Excel bool
 }
 
-// selects reports whether the table has a row for the chat.
+// selects reports whether the table has a row for the chat, apart from the filters that Rows.hasValue checks.
 func (t Table) selects(c *Record) bool {
 	start := time.Unix(0, c.Start)
 	endsEarlier := !t.Span.To.IsZero() && !start.Before(t.Span.To)
 	if start.Before(t.Span.From) || endsEarlier {
 		return false
 	}
-	closed := time.Unix(0, c.endedAt)
-	isCounted := c.End.Started && closed.After(t.Closed.From) && !closed.After(t.Closed.To)
-	if !t.Closed.To.IsZero() && (!isCounted || !t.Of.Matches(&c.End)) {
+	if !t.Closed.To.IsZero() && (!t.isInPeriod(c) || !t.Of.Matches(&c.End)) {
 		return false
 	}
 	if len(t.Feedback) == 0 {
 		return true
 	}
 	return c.Ended && c.End.Started && slices.Contains(t.Feedback, c.End.Mix.String())
+}
+
+// isInPeriod reports whether a user's chat closed in the period Closed, or was active in it if the table selects active chats.
+func (t Table) isInPeriod(c *Record) bool {
+	closed := time.Unix(0, c.endedAt)
+	needsEnd := t.Of.Outcome != "" || t.Of.Feedback != ""
+	switch {
+	case !c.End.Started, needsEnd && !c.Ended:
+		return false
+	case t.Of.Active:
+		return !time.Unix(0, c.Last).Before(t.Closed.From) && !time.Unix(0, c.Start).After(t.Closed.To)
+	default:
+		return closed.After(t.Closed.From) && !closed.After(t.Closed.To)
+	}
+}
+
+// hasValue reports whether a chat has a value of a dimension. An empty name matches all chats.
+func (r *Rows) hasValue(c *Record, d Dimension, name string) bool {
+	return name == "" || slices.ContainsFunc(c.Values, func(id uint32) bool {
+		return r.Values[id].Dimension == d && r.Values[id].Name == name
+	})
 }
 
 // Written counts the rows of an exported table.
@@ -55,7 +74,7 @@ type Written struct {
 func (r *Rows) eachSelected(table Table, write func(cells []any) error) (written Written, err error) {
 	numeric := r.numericColumns()
 	for _, c := range r.chats {
-		if !table.selects(c) {
+		if !table.selects(c) || !r.hasValue(c, Topic, table.Of.AnyTopic) || !r.hasValue(c, Tool, table.Of.Tool) {
 			continue
 		}
 		written.Rows++

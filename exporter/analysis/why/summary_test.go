@@ -118,7 +118,7 @@ func TestEachChannelGetsItsOwnCause(t *testing.T) {
 	const inApp = "100% of 10 matching CSAT ratings were 4 or lower on the 5-point scale, compared with 0% before."
 	for range 2 {
 		assert.Equal(t, `topic "a"`, cases.Summarize("web", hour("8"), hour("10")).Name)
-		assert.Equal(t, incident.Cause{Name: `topic "b"`, Evidence: inApp}, cases.Summarize("app", hour("8"), hour("10")))
+		assert.Equal(t, incident.Cause{Name: `topic "b"`, Evidence: inApp, Topic: "b"}, cases.Summarize("app", hour("8"), hour("10")))
 		assert.Zero(t, cases.Summarize("kiosk", hour("8"), hour("10")))
 	}
 }

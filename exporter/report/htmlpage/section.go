@@ -38,14 +38,6 @@ type Change struct {
 type ChatsExport struct {
 	Types   string // the values of --feedback
 	Command string // may be empty
-
-	Table     string // the title of the table whose rows lead to chats
-	Since     string // how far back downloads reach; if it is empty, readers need the command
-	HasLinks  bool   // the stream has events of the period
-	IsPartial bool   // the period starts before the stream
-	IsServed  bool   // the page is not a file
-
-	HasOtherSource bool // the table comes from Prometheus
 }
 
 // Heatmap is the input of the template "heatmap".

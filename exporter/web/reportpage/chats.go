@@ -30,8 +30,13 @@ type ChatDownloads interface {
 	Allow(r *http.Request) *Error
 	// Since returns the time of the oldest stored event. It fails if the stream cannot be read.
 	Since(ctx context.Context) (time.Time, error)
-	// Write writes the selected chats that closed in a time range.
-	Write(ctx context.Context, w io.Writer, of report.Pair, closed timetext.TimeRange, s ChatSelection) error
+	// Write writes the selected chats of a period.
+	Write(ctx context.Context, w io.Writer, of report.Pair, period timetext.TimeRange, s ChatSelection) error
+}
+
+// AllowsChats reports whether downloads are enabled and the client may use them, so that its pages can link to them.
+func (r *Reporter) AllowsChats(request *http.Request) bool {
+	return r.cfg.Downloads != nil && r.cfg.Downloads.Allow(request) == nil
 }
 
 // refuseChats returns the reason why a request for chats is refused, or nil.
@@ -42,7 +47,8 @@ func (r *Reporter) refuseChats(request *http.Request, filter report.ChatFilter) 
 	}
 	badFeedback := checkChoice("feedback", filter.Feedback, report.FeedbackTypes)
 	badOutcome := checkChoice("outcome", filter.Outcome, report.Outcomes)
-	return cmp.Or(badFeedback, badOutcome, r.cfg.Downloads.Allow(request))
+	badChats := checkChoice("chats", request.URL.Query().Get("chats"), []string{"closed", "active"})
+	return cmp.Or(badFeedback, badOutcome, badChats, r.cfg.Downloads.Allow(request))
 }
 
 // checkChoice checks an optional parameter.
@@ -56,9 +62,6 @@ func checkChoice(name, value string, choices []string) *Error {
 
 // downloadsSince returns the zero time if the page cannot offer downloads, so that it suggests the command instead.
 func (r *Reporter) downloadsSince(ctx context.Context) time.Time {
-	if r.cfg.Downloads == nil {
-		return time.Time{}
-	}
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second) // The report must not wait for NATS.
 	defer cancel()
 	since, err := r.cfg.Downloads.Since(ctx)
@@ -86,6 +89,7 @@ func (r *Reporter) exportChats(ctx context.Context, s selection) (reportResult, 
 	}
 	var file bytes.Buffer
 	err = r.cfg.Downloads.Write(ctx, &file, report.Pair{Bot: s.bot, Channel: s.channel}, period.TimeRange, s.chats)
-	name := fileName("bot-chats", period.Since(since), s.bot, s.channel, s.chats.Segment, s.chats.Topic, s.chats.Outcome, s.chats.Feedback)
+	of := s.chats
+	name := fileName("bot-chats", period.Since(since), s.bot, s.channel, of.Segment, of.Topic, of.AnyTopic, of.Tool, of.Outcome, of.Feedback)
 	return reportResult{files: map[string][]byte{"csv": file.Bytes()}, fileName: name}, err
 }

@@ -88,7 +88,7 @@ func (h reportHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		q.format = "csv"
 	}
-	key.hidesChats = h.cfg.Downloads != nil && h.cfg.Downloads.Allow(r) != nil
+	key.hidesChats = !h.AllowsChats(r)
 	j := h.join(key, h.engine)
 	if j == nil {
 		w.Header().Set("Retry-After", busyRetryAfter)
@@ -106,7 +106,7 @@ func (h reportHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.writeMessage(w, q, j.result.err)
 	case q.format == "html":
 		w.Header().Set("Content-Type", contentTypes[q.format])
-		_ = h.writePage(w, j.result.page, q.selection) // It fails only if the client is gone.
+		_ = h.writePage(w, j.result.page, key) // It fails only if the client is gone.
 	default:
 		name := j.result.fileName + "." + q.format
 		w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
@@ -184,6 +184,9 @@ func parseReportRequest(r *http.Request) (reportRequest, error) {
 	q.isChats = q.format == formatChats || q.chats.Excel
 	if q.isChats {
 		q.chats.ChatFilter = report.ChatFilter{Feedback: get("feedback"), Outcome: get("outcome"), Topic: get("topic"), Segment: get("segment")}
+		q.chats.AnyTopic = get("topics")
+		q.chats.Tool = get("tool")
+		q.chats.Active = get("chats") == "active"
 	} else if contentTypes[q.format] == "" {
 		err = fmt.Errorf(`invalid "format": expected html, csv, page.csv, json, chats or chats-excel, but got %q`, q.format)
 		q.format = "html"

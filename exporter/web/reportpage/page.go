@@ -21,7 +21,7 @@ var pageTemplate = incident.MustParsePage(pageHTML, nil)
 
 // writePage writes a page, which may be cached, with the current incidents of the selected bots. The detector notices an incident
 // long before it shows in the values of a whole day, so the page gives no all-clear if an incident touches the selection.
-func (h reportHandler) writePage(w io.Writer, page htmlpage.Parts, s selection) error {
+func (h reportHandler) writePage(w io.Writer, page htmlpage.Parts, s reportKey) error {
 	var open []incident.Incident
 	h.engine.Read(func(set *collectors.Set) { open = incident.Open(set, time.Now()) })
 	open = slices.DeleteFunc(open, func(i incident.Incident) bool { return s.bot != "" && i.Bot != s.bot })
@@ -33,6 +33,7 @@ func (h reportHandler) writePage(w io.Writer, page htmlpage.Parts, s selection) 
 	}
 	list := incident.NewList(open, incident.ListOptions{
 		Cause: h.cfg.Cause, Releases: h.cfg.Releases, Zone: h.cfg.Zone, HasReport: true, MaxBots: maxListedBots,
+		HasDownloads: !s.hidesChats, Now: time.Now(),
 	})
 	return pageTemplate.Execute(w, struct {
 		htmlpage.Parts

@@ -59,7 +59,7 @@ func TestStatusPageListsOpenIncidentsAndLearningBots(t *testing.T) {
 	llm.Error = ""
 	send(100, recovery, llm) // Only a longer recovery ends the incident.
 	page = statusPageOf(t, list)
-	require.Contains(t, page, `LLM error rate is up on web <span class="good">(web looks usual again)`)
+	require.Contains(t, page, "LLM error rate is up on web. ")
 	require.Contains(t, page, "Looks usual again since "+recovery.Format("Jan 2 15:04 UTC"))
 	require.Equal(t, 1, strings.Count(page, "Looks usual again"))
 }

@@ -11,6 +11,7 @@ import (
 // Options describe the rest of the process to the status page.
 type Options struct {
 	HasReport       bool            // whether /report is switched on
+	HasDownloads    bool            // whether the reader may download chats
 	Grafana         *url.URL        // base URL for links to dashboards; may be nil
 	Windows         []time.Duration // rolling windows for unique users; empty selects the defaults
 	Program         string          // the shell-quoted name that runs this program; empty selects bot-exporter
