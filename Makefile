@@ -328,7 +328,7 @@ check-snippets: build ## Run the code in the guide to sending traces with the re
 check-why: ## Simulate regressions and check that "bot-exporter why", the notifications and the report find them
 	WHY_RUNS=10 $(GO) test -count=1 -timeout 30m -v -run '^Test(Causes|ReportListsFaults)$$' ./exporter/analysis/why
 	WHY_SEEDS=71,72,73,74,75,76,77,78 $(GO) test -count=1 -timeout 60m -v -run '^TestIncidentsGetTheirCauses' ./exporter/analysis/why
-	FINDINGS_RUNS=300 $(GO) test -count=1 -timeout 30m -v -run '^Test(UneventfulPeriods|FaultsOfSwingingBots|BadWeekends)' ./exporter/report
+	FINDINGS_RUNS=300 $(GO) test -count=1 -timeout 30m -v -run '^Test(UneventfulPeriods|FaultsOfSwingingBots|BadWeekends|SingleDaysOf)' ./exporter/report
 
 # The two builds use separate caches and directories, and share only the source.
 .PHONY: reproducible

@@ -100,6 +100,9 @@ func (r *Report) significantChanges() findings {
 	if slices.ContainsFunc(f.worse.changes, func(c change) bool { return c.series.hasOutlierIn(r.timeline.previous) }) {
 		f.worse.note = strings.TrimSpace("The usual values leave out incidents and holidays in the previous period. " + f.worse.note)
 	}
+	if slices.ContainsFunc(f.worse.changes, func(c change) bool { return c.series.hasOtherDays }) {
+		f.worse.note = strings.TrimSpace("The usual values include similar days of the week before. " + f.worse.note)
+	}
 	f.evaluators, _ = mostSignificant(ofEvaluators)
 	f.evaluators.note = strings.TrimSpace("The meaning of a high score depends on the evaluator. " + f.evaluators.note)
 	f.recoveryNote = describeRecoveries(recovered)

@@ -67,7 +67,7 @@ func (p *plan) partsQuery() *Query {
 	if b.timeline.steps <= maxLocatedSteps {
 		q.Spans = append(q.Spans, b.timeline.spans[:b.timeline.steps]...)
 	}
-	for _, i := range b.timeline.earlier {
+	for _, i := range slices.Concat(b.timeline.earlier, b.timeline.sameHours) {
 		q.Spans = append(q.Spans, b.timeline.spans[i])
 	}
 	for i := range p.splits {
@@ -126,15 +126,10 @@ func (r *Report) comparedSpans(c *change) (span timetext.TimeRange, usual []time
 	if c.when != "" {
 		span = r.timeline.spanOf(c.steps)
 	}
-	previous := r.timeline.previous
-	switch s := c.series; {
-	case s.usual.cases == 0:
-		return span, s.withoutOutliers(timetext.TimeRange{From: r.Period.From, To: span.From})
-	case s.hasOutlierIn(previous):
-		return span, s.withoutOutliers(timetext.TimeRange{From: previous.From, To: r.Period.From})
-	default:
-		return span, []timetext.TimeRange{previous}
+	if c.series.usual.cases == 0 {
+		return span, c.series.withoutOutliers(timetext.TimeRange{From: r.Period.From, To: span.From})
 	}
+	return span, c.series.usualSpans
 }
 
 // A part is named only if its change exceeds the change of all other parts together by both of these margins.

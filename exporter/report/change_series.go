@@ -22,9 +22,11 @@ type kpiSeries struct {
 	spans       []observation // for each span of the timeline
 	lastChats   observation   // the step in which a file ends, if that is too distorted to be among the spans
 
-	weekend  calendar.Weekend
-	usual    observation          // what the period is compared with; empty if before is empty
-	outliers []timetext.TimeRange // the earlier incidents, oldest first
+	weekend      calendar.Weekend
+	usual        observation          // what the period is compared with; empty if there is no earlier data
+	usualSpans   []timetext.TimeRange // the times that usual covers
+	hasOtherDays bool                 // see addSimilarDays
+	outliers     []timetext.TimeRange // the earlier incidents, oldest first
 }
 
 func (s *kpiSeries) bot() string { return s.row.Group[0] }
@@ -236,7 +238,7 @@ func (t *timeline) estimateSwings(list []*kpiSeries) {
 	}
 	for _, s := range list {
 		s.swing = max(s.swing, swingOfBot[s.bot()])
-		if t.lacksSameTimes(s, stepRange{0, t.steps}) {
+		if s.hasOtherDays || t.lacksSameTimes(s, stepRange{0, t.steps}) {
 			s.swing = max(s.swing, rhythmSwing)
 		}
 	}

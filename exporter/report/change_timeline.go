@@ -25,6 +25,7 @@ type timeline struct {
 	// These lists hold indexes into spans.
 	earlier      []int // the time from the start of the previous period to the start of the period
 	days         []int // the whole days, oldest first
+	sameHours    []int // for a period within one day, the same hours on each day since the previous period
 	counterparts []int // for each step, the same time of the week before the period; -1 if that is not read
 }
 
@@ -50,18 +51,27 @@ func newTimeline(p Period, by Step) timeline {
 			t.days = append(t.days, t.addEarlier(day))
 		}
 	}
+	isWithinOneDay := daysBetween(p.From, p.To.Add(-time.Nanosecond)) == 0
+	for back := daysBetween(t.previous.From, p.From) - 1; back > 0 && isWithinOneDay; back-- {
+		t.sameHours = append(t.sameHours, t.addEarlier(p.daysBefore(p.TimeRange, back)))
+	}
 	for i, s := range t.spans[:t.steps] {
 		if t.step == Day && isWholeDays(s) {
 			t.days = append(t.days, i)
 		}
 		back := 7 * (daysBetween(p.From, s.To.Add(-time.Nanosecond))/7 + 1)
-		counterpart := timetext.TimeRange{From: p.round(s.From.AddDate(0, 0, -back)), To: p.round(s.To.AddDate(0, 0, -back))}
+		counterpart := p.daysBefore(s, back)
 		t.counterparts = append(t.counterparts, -1)
 		if isEarlier(counterpart) {
 			t.counterparts[i] = t.addEarlier(counterpart)
 		}
 	}
 	return t
+}
+
+// daysBefore returns the same hours as s on an earlier date.
+func (p Period) daysBefore(s timetext.TimeRange, days int) timetext.TimeRange {
+	return timetext.TimeRange{From: p.round(s.From.AddDate(0, 0, -days)), To: p.round(s.To.AddDate(0, 0, -days))}
 }
 
 // addEarlier returns the index of a span before the period, which it adds if necessary.

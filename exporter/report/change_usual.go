@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -71,14 +72,40 @@ func (t *timeline) isDayOff(s *kpiSeries, span int) bool {
 	return t.isDay(span) && s.weekend.Contains(t.spans[span].From)
 }
 
-// findUsual sets the usual value of a series. That is the value of the previous period, unless the period had an incident. It is then
-// the value of the ordinary spans since that period began. Without a previous period, only the outliers among the steps are set.
+// findUsual sets the usual value of a series. Without earlier cases, it sets only the outliers among the steps.
 func (t *timeline) findUsual(s *kpiSeries) {
 	s.usual = s.before
-	spans := t.earlier
-	if s.before.cases == 0 {
-		spans = t.stepIndexes()
+	s.usualSpans = []timetext.TimeRange{t.previous}
+	if s.before.cases > 0 || t.sameHours != nil {
+		t.improveUsual(s)
 	}
+	if s.usual.cases == 0 {
+		t.findOutliers(s, t.stepIndexes())
+	}
+}
+
+// improveUsual adds similar days to the value of the previous period. It uses all ordinary spans since that period began instead if
+// that period had an incident, or if there are still too few cases for a test and no rhythm can explain the change.
+func (t *timeline) improveUsual(s *kpiSeries) {
+	ordinary := t.findOutliers(s, t.earlier)
+	if !s.hasOutlierIn(t.previous) {
+		t.addSimilarDays(s)
+		isTooSmall := s.usual.cases < collectors.MinSampleSize && !s.isTraffic() && !isDistortedIn(t.step, s.kpi.Name)
+		isExtreme := s.factor(s.now, ordinary) >= calendar.MaxFactor(s.weekend.Share(t.previous) > 0)
+		if !isTooSmall || !isExtreme {
+			return
+		}
+	}
+	s.usual = ordinary
+	s.usualSpans = s.withoutOutliers(timetext.TimeRange{From: t.previous.From, To: t.spans[0].From})
+	if s.isTraffic() {
+		s.usual = ordinary.scaledTo(s.before.cases)
+	}
+}
+
+// findOutliers sets the outliers among some spans, and returns the sum of the other spans.
+func (t *timeline) findOutliers(s *kpiSeries, spans []int) (ordinary observation) {
+	s.outliers = nil
 	isHoliday := func(span int) bool { return s.weekend.HadHoliday(t.spans[span].From) }
 	if slices.ContainsFunc(spans, isHoliday) && s.weekend.Share(t.previous) == 0 { // Only working days can stand in for it.
 		spans = slices.DeleteFunc(slices.Clone(spans), func(span int) bool { return t.isDayOff(s, span) })
@@ -87,7 +114,6 @@ func (t *timeline) findUsual(s *kpiSeries) {
 	if rest := t.outsideLongIncident(s, spans, typical); rest != nil {
 		typical = s.typical(rest)
 	}
-	var ordinary observation
 	for _, i := range spans {
 		if t.isOutlier(s, i, typical) {
 			s.outliers = append(s.outliers, t.spans[i])
@@ -95,13 +121,7 @@ func (t *timeline) findUsual(s *kpiSeries) {
 			ordinary = ordinary.plus(s.spans[i])
 		}
 	}
-	if !s.hasOutlierIn(t.previous) {
-		return
-	}
-	s.usual = ordinary
-	if s.isTraffic() {
-		s.usual = ordinary.scaledTo(s.before.cases)
-	}
+	return ordinary
 }
 
 // typical returns the value of a typical span, with the cases of an average span. A third of the spans are better, so the result is
