@@ -195,3 +195,19 @@ func TestShortFileIsNotCutBeforeItsStart(t *testing.T) {
 	found.explain(cases, whole.Question, timetext.TimeRange{To: hour("10")}, true)
 	assert.Equal(t, whole.Now, found.Now)
 }
+
+func TestSummaryHasTheExactNameOfATopicOrToolOnlyIfManyUsersHaveIt(t *testing.T) {
+	for name, c := range map[string]struct{ traffic, topic, tool string }{
+		"topic":     {"8-10 20 topic=a<b> ask fallback", "a<b>", ""},
+		"tool":      {"8-10 20 ask tool:orders:timeout fallback", "", "orders"},
+		"two users": {"8-10 50 user=anna topic=anna ask fallback\n8-10 50 user=ben topic=anna ask fallback", "", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cases, _ := explainExample(t, "Fallback rate --from=8\n0-10 300 ask reply\n"+c.traffic)
+			got := cases.Summarize("web", hour("8"), hour("10"))
+			assert.NotEmpty(t, got.Name)
+			assert.Equal(t, c.topic, got.Topic)
+			assert.Equal(t, c.tool, got.Tool)
+		})
+	}
+}
