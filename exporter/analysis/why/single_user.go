@@ -28,13 +28,18 @@ func (c *Cases) blameUser(a *Answer, cases []judgedCase, from, until time.Time) 
 	s := &sample{cases: cases, values: c.Values, zone: c.zone}
 	end := s.timeOf(len(cases) - 1)
 	start := s.index(cmp.Or(from, end.Add(-24*time.Hour)).UnixNano())
+	if a.Causes != nil { // an earlier loop is no cause of that problem
+		start = max(start, s.index(a.Since.UnixNano()))
+	}
 	user := mostFailingUser(cases[start:])
 	if user == 0 {
 		return
 	}
 	first, last := s.failuresOf(user, start)
+	since := a.Since
 	if from.IsZero() {
 		start = first
+		since = s.timeOf(first)
 	}
 	cause, isCause := s.userCause(user, start, last)
 	if !isCause {
@@ -42,14 +47,14 @@ func (c *Cases) blameUser(a *Answer, cases []judgedCase, from, until time.Time) 
 	}
 	others := slices.DeleteFunc(slices.Clone(cases), func(in judgedCase) bool { return in.User == user })
 	rest := c.compare(others, from, until)
-	isOver := !rest.Ended.IsZero() && rest.Ended.Before(s.timeOf(start))
+	isOver := !rest.Ended.IsZero() && rest.Ended.Before(since)
 	if rest.Causes != nil && !isOver && a.Causes != nil {
 		a.Causes = append(a.Causes, cause)
 		a.Rest = nil // It includes the user's cases.
 		return
 	}
 	*a = Answer{
-		Question: a.Question, Since: cmp.Or(from, s.timeOf(start)), Until: until, Causes: []Cause{cause}, Chats: cause.Chats,
+		Question: a.Question, Since: since, Until: until, Causes: []Cause{cause}, Chats: cause.Chats,
 		Now: share(cases[start:], candidate{}), Before: share(cases[:start], candidate{}), Overall: a.Overall, Rejections: a.Rejections,
 	}
 	if end.Sub(s.timeOf(last)) > maxUserPause {

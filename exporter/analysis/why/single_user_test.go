@@ -68,3 +68,11 @@ func TestOneUserHidesNoOtherCause(t *testing.T) {
 	assert.True(t, a.Causes[1].OneUser)
 	assert.Equal(t, `topic "b"`, cases.Summarize("web", hour("8"), hour("10")).Name)
 }
+
+func TestUserWhoStoppedEarlierIsNoCauseOfALaterProblem(t *testing.T) {
+	_, a := explainExample(t, "Fallback rate"+calmReplies+"3-4 120 user=mailer ask fallback\n9-10 30 topic=b ask fallback")
+	require.Len(t, a.Causes, 1)
+	assert.Equal(t, `topic "b"`, a.Causes[0].Values.String())
+	require.NotNil(t, a.Rest)
+	assert.Equal(t, Unaffected, a.Rest.Status)
+}

@@ -217,6 +217,9 @@ func printAnswer(out io.Writer, question *why.Question, a why.Answer, next advic
 		widespread = widespread || c.Values == nil
 		lines = append(append(lines, ""), why.DescribeCause(question, c, next.onlySegments)...)
 		addExamples("  Example chats: ", c.Chats)
+		if c.OneUser {
+			lines = append(lines, "  Check whether that user is a program, such as a mailbox with automatic replies, or an ID that people share.")
+		}
 	}
 	lines = slices.Concat(lines, describeRest(question, a.Rest), describeBreakdowns(question, a.Breakdowns))
 	if a.Causes != nil {
@@ -227,8 +230,6 @@ func printAnswer(out io.Writer, question *why.Question, a why.Answer, next advic
 		lines = append(lines, "", step)
 	}
 	switch {
-	case len(a.Causes) == 1 && a.Causes[0].OneUser:
-		lines = append(lines, "", "Check whether that user is a program, such as a mailbox with automatic replies, or an ID that people share.")
 	case a.Causes != nil && question.ServiceDesk:
 		lines = append(lines, "", "Check the service desk: whether enough human agents are on duty, and whether the requests reach them.")
 	case widespread && next.onlySegments: // a step has already suggested a command

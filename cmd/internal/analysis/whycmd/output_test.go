@@ -211,8 +211,7 @@ func TestWhyPrintsOneUserAsACause(t *testing.T) {
 Likely cause: one user (channel "web")
   80% of that user's 50 chats were abandoned.
   Example chats: a
-
-Check whether that user is a program, such as a mailbox with automatic replies, or an ID that people share.
+  Check whether that user is a program, such as a mailbox with automatic replies, or an ID that people share.
 `, text.String())
 	require.NoError(t, r.writeJSON(&document))
 	require.Contains(t, document.String(), `"one_user": true`)
