@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
@@ -41,31 +42,36 @@ type changeGroup struct {
 // findings holds the results of testing a report's KPIs.
 type findings struct {
 	worse, better changeGroup
-	evaluators    changeGroup          // the evaluation scores that changed, which are neither better nor worse
-	noChangeNote  string               // set if the periods were compared and nothing changed significantly
-	recoveryNote  string               // names the KPIs that are back to usual
-	verdicts      map[verdictID]string // for each tested KPI; see Report.verdict
+	evaluators    changeGroup        // the evaluation scores that changed, which are neither better nor worse
+	noChangeNote  string             // set if the periods were compared and nothing changed significantly
+	recoveryNote  string             // names the KPIs that are back to usual
+	marks         map[verdictID]mark // for each tested KPI; see Report.markOf
 }
 
 type verdictID struct{ kpi, bot string }
 
-// verdict returns "better" or "worse" if the row's change is statistically significant, and "" otherwise. Only the rows of bots
-// and their totals are tested.
-func (r *Report) verdict(row *Row) string {
+// mark is the verdict that is shown next to the value of a KPI.
+type mark struct {
+	verdict     string // "better" or "worse" if the change is statistically significant, and "" otherwise
+	isFromUsual bool   // the previous period has too few cases, so the change from its value would mislead
+}
+
+// markOf returns the mark of a row. Only the rows of bots and their totals are tested.
+func (r *Report) markOf(row *Row) mark {
 	id := verdictID{row.KPI, allBots}
 	switch {
 	case slices.Equal(r.By, []string{metric.Bot.Name}) && len(row.Group) > 0:
 		id.bot = row.Group[0]
 	case len(r.By) > 0:
-		return ""
+		return mark{}
 	}
-	return r.findings.verdicts[id]
+	return r.findings.marks[id]
 }
 
 // significantChanges tests the KPIs of all bots. The evaluators have their own list, so that a change of many evaluators cannot
 // displace a KPI that got worse.
 func (r *Report) significantChanges() findings {
-	f := findings{verdicts: map[verdictID]string{}}
+	f := findings{marks: map[verdictID]mark{}}
 	all := r.allSeries()
 	tests := 0
 	for _, s := range all {
@@ -83,8 +89,8 @@ func (r *Report) significantChanges() findings {
 		}
 		if !s.kpi.NoDirection {
 			mark := s.mark(verdict, c)
-			f.verdicts[verdictID{s.row.KPI, s.bot()}] = mark
-			f.verdicts[verdictID{s.row.KPI, allBots}] = mark // A KPI's last series is its total or its only bot.
+			f.marks[verdictID{s.row.KPI, s.bot()}] = mark
+			f.marks[verdictID{s.row.KPI, allBots}] = mark // A KPI's last series is its total or its only bot.
 		}
 		switch {
 		case c == nil && s.bot() != allBots && r.timeline.isBackToUsual(s):
@@ -141,14 +147,16 @@ func (t *timeline) verdict(s *kpiSeries, tests int) string {
 	}
 }
 
-// mark returns the verdict that is shown next to the change from the previous period. It returns "" if the verdict would contradict
-// that change or the listed change c.
-func (s *kpiSeries) mark(verdict string, c *change) string {
-	fromPrevious := s.improvement(s.now, s.before)
-	if verdict == "" || fromPrevious*c.significance <= 0 || (verdict == "better") != c.isBetter() {
-		return ""
+// mark returns no verdict if it would contradict the listed change c, or the change from the previous period that is shown with it.
+func (s *kpiSeries) mark(verdict string, c *change) mark {
+	if verdict == "" || (verdict == "better") != c.isBetter() {
+		return mark{}
 	}
-	return verdict
+	isFromUsual := s.before.cases < collectors.MinSampleSize && !s.isTraffic()
+	if !isFromUsual && s.improvement(s.now, s.before)*c.significance <= 0 {
+		return mark{}
+	}
+	return mark{verdict, isFromUsual}
 }
 
 // changeOf returns the significant change of a series, or nil. There is at most one, so that a KPI is never both better and worse.

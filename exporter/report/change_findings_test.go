@@ -89,7 +89,7 @@ func TestVerdictAllowsForSamplingAndDailySwings(t *testing.T) {
 	} {
 		r := containmentByDay(t, 0.5, []float64{rate, rate}, []float64{500, 500})
 		row := findRow(t, r.Rows, "Containment rate")
-		got := []string{r.verdict(&row)}
+		got := []string{r.markOf(&row).verdict}
 		for _, list := range r.page(nil).Overview.Changes {
 			got = append(got, list.Title+": "+list.Note)
 			for _, entry := range entriesOf(list) {
@@ -98,7 +98,7 @@ func TestVerdictAllowsForSamplingAndDailySwings(t *testing.T) {
 		}
 		assert.Equal(t, want, got, rate)
 		r.By = []string{"channel"}
-		assert.Empty(t, r.verdict(&row), "a channel with the name of a bot has another sample size")
+		assert.Empty(t, r.markOf(&row).verdict, "a channel with the name of a bot has another sample size")
 	}
 }
 

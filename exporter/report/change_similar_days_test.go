@@ -55,10 +55,11 @@ func TestSingleDayIsComparedWithSimilarDays(t *testing.T) {
 		"a Monday that is always worse": {usual: calls{200, 30}, other: map[int]calls{2: {200, 62}}, now: calls{200, 66}, day: 9},
 		"a fault since last Tuesday": {
 			usual: calls{200, 70}, other: map[int]calls{2: {200, 32}}, now: calls{200, 76}, day: 9, want: "38.0% 16.0%"},
-		"evenings are always worse":     {usual: calls{20, 2}, evening: calls{40, 10}, now: calls{100, 60}, day: 9, want: "60.0% 10.0%"},
-		"a fault in an unusual rush":    {usual: calls{2, 0}, evening: calls{48, 2}, now: calls{46, 33}, day: 9, want: "71.7% 4.0%"},
-		"a rush at hours that differ":   {usual: calls{2, 1}, evening: calls{98, 29}, now: calls{400, 212}, day: 9},
-		"a history of less than a week": {usual: calls{10, 0}, evening: calls{40, 2}, now: calls{46, 33}, day: 5, want: "71.7% 4.0%"},
+		"evenings are always worse":      {usual: calls{20, 2}, evening: calls{40, 10}, now: calls{100, 60}, day: 9, want: "60.0% 10.0%"},
+		"a fault in an unusual rush":     {usual: calls{2, 0}, evening: calls{48, 2}, now: calls{46, 33}, day: 9, want: "71.7% 4.0%"},
+		"a rush at hours with few cases": {usual: calls{7, 1}, evening: calls{93, 9}, now: calls{200, 70}, day: 9, want: "35.0% 10.0%"},
+		"a rush at hours that differ":    {usual: calls{2, 1}, evening: calls{98, 29}, now: calls{400, 212}, day: 9},
+		"a history of less than a week":  {usual: calls{10, 0}, evening: calls{40, 2}, now: calls{46, 33}, day: 5, want: "71.7% 4.0%"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			events := smallBot(t, func(day, hour int) (all, failed int) {
@@ -106,25 +107,29 @@ func TestSingleDayIsMarkedAndKeepsItsPreviousValue(t *testing.T) {
 	})
 	r := chartedReport(t, events, "2026-03-09", "2026-03-09")
 	row := findRow(t, r.Rows, "Tool error rate")
-	assert.Equal(t, "worse", r.verdict(&row))
+	assert.Equal(t, "worse", r.markOf(&row).verdict)
 	assert.Equal(t, "The usual values include similar days of the week before.", r.findings.worse.note)
 	assert.InDelta(t, 0.1, row.Previous, 1e-9)
 	assert.InDelta(t, 0.1, findRow(t, exportedRows(r), "Tool error rate").Previous, 1e-9)
 }
 
-func TestSingleDayIsMarkedWithoutAPreviousValue(t *testing.T) {
-	events := smallBot(t, func(day, hour int) (all, failed int) {
-		switch {
-		case hour != 9 || day == 2:
-			return 0, 0
-		case day == 9:
-			return 46, 33
-		default:
-			return 20, 1
-		}
-	})
-	page := render(t, chartedReport(t, events, "2026-03-09", "2026-03-09").HTML)
-	assert.Regexp(t, `id="kpi-tool-error-rate".*<td class="muted">–</td><td><span class="change worse"> <em>worse</em>`, page)
+func TestMarkHasNoAmountIfThePreviousDayHasTooFewCases(t *testing.T) {
+	for previous, calls := range map[string]int{"–": 0, "100.0%": 1} {
+		events := smallBot(t, func(day, hour int) (all, failed int) {
+			switch {
+			case hour != 9:
+				return 0, 0
+			case day == 2:
+				return calls, calls
+			case day == 9:
+				return 46, 33
+			default:
+				return 20, 1
+			}
+		})
+		page := render(t, chartedReport(t, events, "2026-03-09", "2026-03-09").HTML)
+		assert.Regexp(t, `id="kpi-tool-error-rate".*<td class="muted">`+previous+`</td><td><span class="change worse"> <em>worse</em>`, page)
+	}
 }
 
 // worseWhen returns a fault that multiplies the odds of several KPIs at some times.

@@ -90,7 +90,9 @@ func (t *timeline) improveUsual(s *kpiSeries) {
 	ordinary := t.findOutliers(s, t.earlier)
 	if !s.hasOutlierIn(t.previous) {
 		t.addSimilarDays(s)
-		isTooSmall := s.usual.cases < collectors.MinSampleSize && !s.isTraffic() && !isDistortedIn(t.step, s.kpi.Name)
+		isRush := t.sameHours != nil && s.usual.cases < s.now.cases/2
+		hasFewCases := s.usual.cases < collectors.MinSampleSize || isRush
+		isTooSmall := hasFewCases && !s.isTraffic() && !isDistortedIn(t.step, s.kpi.Name)
 		isExtreme := s.factor(s.now, ordinary) >= calendar.MaxFactor(s.weekend.Share(t.previous) > 0)
 		if !isTooSmall || !isExtreme {
 			return

@@ -110,7 +110,7 @@ func TestPreviousValueStillIncludesAnEarlierOutage(t *testing.T) {
 	r := chartedReport(t, editedWeeks(t, edit), "2026-03-09", "2026-03-15")
 	row := findRow(t, r.Rows, "Tool error rate")
 	assert.InDelta(t, 2.0/7, row.Previous, 1e-9)
-	assert.Empty(t, r.verdict(&row), "the fall from the previous period is marked neither better nor worse")
+	assert.Empty(t, r.markOf(&row).verdict, "the fall from the previous period is marked neither better nor worse")
 	assert.Equal(t, "The usual values leave out incidents and holidays in the previous period.", r.findings.worse.note)
 }
 

@@ -254,7 +254,7 @@ func TestSummaryDoesNotDenyASignificantTotal(t *testing.T) {
 
 	r.By = nil
 	r.Rows = []Row{{KPI: "Containment rate", Value: 0.78, Previous: 0.6}}
-	require.Equal(t, "better", r.verdict(&r.Rows[0]))
+	require.Equal(t, "better", r.markOf(&r.Rows[0]).verdict)
 	require.Empty(t, r.findings.noChangeNote)
 }
 

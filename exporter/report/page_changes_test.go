@@ -125,7 +125,7 @@ func TestBadDayIsListedEvenIfTheKPIImprovedOverall(t *testing.T) {
 	row := findRow(t, r.Rows, "Containment rate")
 	require.Len(t, r.summary().worse.changes, 1)
 	require.Empty(t, r.summary().better.changes)
-	require.Empty(t, r.verdict(&row))
+	require.Empty(t, r.markOf(&row).verdict)
 }
 
 func TestFileLinksOnlyToFiguresThatItShows(t *testing.T) {

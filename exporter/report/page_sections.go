@@ -127,9 +127,13 @@ func (b *pageBuilder) figures(rows []Row) []htmlpage.Figure {
 	list := make([]htmlpage.Figure, len(rows))
 	for i := range rows {
 		row := &rows[i]
+		mark := b.markOf(row)
 		list[i] = htmlpage.Figure{Name: row.KPI, Label: row.label(), Hint: rows[0].description, Sparkline: b.sparkline(row),
 			Value: FormatValue(row.Unit, row.Value), Previous: FormatValue(row.Unit, row.Previous),
-			Change: htmlpage.Change{Text: row.change(), Verdict: b.verdict(row)}}
+			Change: htmlpage.Change{Text: row.change(), Verdict: mark.verdict}}
+		if mark.isFromUsual {
+			list[i].Change.Text = ""
+		}
 	}
 	list[0].ID = kpiAnchor(rows[0].KPI)
 	if len(rows) == 1 && rows[0].unknown() {

@@ -128,7 +128,7 @@ func TestOnlySignificantChangesHaveAVerdict(t *testing.T) {
 	}, "2026-12-07", "2026-12-09", "bot")
 	got := map[string]string{}
 	for i := range r.Rows {
-		if verdict := r.verdict(&r.Rows[i]); verdict != "" {
+		if verdict := r.markOf(&r.Rows[i]).verdict; verdict != "" {
 			got[r.Rows[i].Group[0]+" "+r.Rows[i].KPI] = verdict
 		}
 	}

@@ -63,7 +63,7 @@ func (r *Report) botChanges(t *Table) (list []columnChange) {
 					largest = *row
 				}
 			}
-			if r.findings.verdicts[verdictID{k.Name, cells[0].Text}] == "worse" {
+			if r.findings.marks[verdictID{k.Name, cells[0].Text}] == (mark{verdict: "worse"}) {
 				c.worse = append(c.worse, len(c.rows))
 			}
 			c.rows = append(c.rows, largest)
