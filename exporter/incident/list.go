@@ -38,7 +38,6 @@ type ListOptions struct {
 	Zone         *time.Location      // the time zone of the report
 	HasReport    bool                // whether the entries can link to the report
 	HasDownloads bool                // whether the reader may download chats
-	Now          time.Time
 	MaxBots      int
 }
 
@@ -94,16 +93,6 @@ func (l List) FirstDay(since time.Time) string {
 	const daysBefore = 6
 	year, month, day := since.In(l.Zone).Date()
 	return time.Date(year, month, day-daysBefore, 0, 0, 0, 0, time.UTC).Format(time.DateOnly)
-}
-
-// FirstDayOfBot is like FirstDay, but selects only today if that has all incidents and enough cases. Its report shows each hour.
-func (l List) FirstDayOfBot(bot botEntry) string {
-	day := bot.Earliest.In(l.Zone).Format(time.DateOnly)
-	hasEnoughCases := slices.ContainsFunc(bot.Rows, func(r *row) bool { return r.Observations >= collectors.MinSampleSize })
-	if hasEnoughCases && day == l.Now.In(l.Zone).Format(time.DateOnly) {
-		return day
-	}
-	return l.FirstDay(bot.Earliest)
 }
 
 // ReleasesNear names the releases of a bot around the start of an incident, or returns "". It includes later releases, because

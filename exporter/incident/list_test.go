@@ -68,19 +68,6 @@ func TestLinksBeginSixDaysBeforeTheIncidentInTheZoneOfTheReport(t *testing.T) {
 	}
 }
 
-func TestHeadingSelectsOnlyTodayIfTheIncidentBeganTodayAndHasEnoughCases(t *testing.T) {
-	for _, c := range []struct {
-		hoursLater   time.Duration
-		observations float64
-		want         string
-	}{{10, 30, "2026-03-02"}, {10, 29, "2026-02-24"}, {11, 30, "2026-02-24"}} {
-		i := rise("shop", "web", "handover")
-		i.Observations = c.observations
-		o := ListOptions{Zone: time.FixedZone("X", 3600), Now: noon.Add(c.hoursLater * time.Hour), HasReport: true, MaxBots: 1}
-		assert.Contains(t, render(t, o, i), `<h3><a href="report?bot=shop&amp;from=`+c.want+`&amp;to=today">`, "%+v", c)
-	}
-}
-
 func TestHeadingHasTheMedianStartAndItsLinkCoversTheEarliest(t *testing.T) {
 	for want, hours := range map[string][]time.Duration{
 		"Mar 1 23:00": {-13}, "Mar 2 12:00": {0, -13}, "Mar 2 11:00": {5, -13, -1},
@@ -121,8 +108,8 @@ func TestTopicOrToolThatIsTheCauseLinksToItsChats(t *testing.T) {
 		want         string
 	}{
 		"a tool":            {Cause{Name: "x", Tool: "a+b&bot=c #"}, true, start + "&tool=a%2bb%26bot%3dc%20%23"},
-		"a topic":           {Cause{Name: "x", Topic: "returns"}, true, start + "&topics=returns"},
-		"both":              {Cause{Name: "x", Topic: "returns", Tool: "orders"}, true, start + "&topics=returns&tool=orders"},
+		"a topic":           {Cause{Name: "x", Topic: "returns"}, true, start + "&any_topic=returns"},
+		"both":              {Cause{Name: "x", Topic: "returns", Tool: "orders"}, true, start + "&any_topic=returns&tool=orders"},
 		"a model":           {Cause{Name: "x"}, true, ""},
 		"downloads are off": {Cause{Name: "x", Tool: "orders"}, false, ""},
 	} {
@@ -142,7 +129,7 @@ func TestNamesAndCausesStayText(t *testing.T) {
 	o := ListOptions{Zone: time.UTC, HasReport: true, HasDownloads: true, MaxBots: 1, Cause: func(Subject) Cause { return cause }}
 	page := render(t, o, Incident{Subject: Subject{Bot: markup, Channel: markup, Tool: markup, Segment: markup, Evaluator: markup}})
 	assert.NotContains(t, page, "<img")
-	assert.Contains(t, texts(page, "p"), "Likely cause: "+markup+". "+markup+" Download its open and closed chats for Excel")
+	assert.Contains(t, texts(page, "p"), "Likely cause: "+markup+". "+markup+" Download the matching open and closed chats for Excel")
 }
 
 func TestLongListIsShortenedWithoutLosingACause(t *testing.T) {

@@ -184,7 +184,7 @@ func parseReportRequest(r *http.Request) (reportRequest, error) {
 	q.isChats = q.format == formatChats || q.chats.Excel
 	if q.isChats {
 		q.chats.ChatFilter = report.ChatFilter{Feedback: get("feedback"), Outcome: get("outcome"), Topic: get("topic"), Segment: get("segment")}
-		q.chats.AnyTopic = get("topics")
+		q.chats.AnyTopic = get("any_topic")
 		q.chats.Tool = get("tool")
 		q.chats.Active = get("chats") == "active"
 	} else if contentTypes[q.format] == "" {

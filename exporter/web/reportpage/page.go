@@ -33,7 +33,7 @@ func (h reportHandler) writePage(w io.Writer, page htmlpage.Parts, s reportKey) 
 	}
 	list := incident.NewList(open, incident.ListOptions{
 		Cause: h.cfg.Cause, Releases: h.cfg.Releases, Zone: h.cfg.Zone, HasReport: true, MaxBots: maxListedBots,
-		HasDownloads: !s.hidesChats, Now: time.Now(),
+		HasDownloads: !s.hidesChats,
 	})
 	return pageTemplate.Execute(w, struct {
 		htmlpage.Parts

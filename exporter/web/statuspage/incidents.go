@@ -29,7 +29,7 @@ func newIncidentSection(e *engine.Engine, families []metric.Family, now time.Tim
 	e.Read(func(set *collectors.Set) { open = incident.Open(set, now) })
 	section.List = incident.NewList(open, incident.ListOptions{
 		Cause: o.Cause, Releases: o.Releases, Zone: cmp.Or(o.Zone, time.UTC), HasReport: o.HasReport, MaxBots: maxListedIncidents,
-		HasDownloads: o.HasDownloads, Now: now,
+		HasDownloads: o.HasDownloads,
 	})
 	section.IsTested = len(incident.ReadGauge(families, collectors.BaselineDeviation, now)) > 0
 	section.Learning, section.MoreLearning = incident.Shorten(learningChannels(families, now), maxListedIncidents)
