@@ -114,7 +114,7 @@ type Cause struct {
 	RuledOut      []chats.Dimension // set only if Values is nil; see sample.ruledOut
 	Chats         []string          // IDs of example chats with a failure, from different users
 	ByTime        bool              // the first value is a release, and the only evidence for it is its time
-	OneUser       bool              // the cases are those of one user, and Values has that user's bot and channel
+	OneUser       bool              // all cases belong to one user, and Values has that user's bot and channel
 	// Separate is set if the cause was found by searching one channel alone. That answer has its own period and kind of failure.
 	Separate *Answer
 
