@@ -75,6 +75,7 @@ func scrapeAtOnce(h http.Handler) {
 // heap returns the number of heap bytes in use after a garbage collection.
 func heap() uint64 {
 	runtime.GC()
+	runtime.GC() // only a second cycle frees the idle compressors in a sync.Pool
 	return heapNow()
 }
 
