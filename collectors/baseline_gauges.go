@@ -29,8 +29,7 @@ var (
 		"1 if a KPI has too few observations to have a usual value, and otherwise 0. Tools, segments and evaluators have no series.")
 	RecentRate = subjectGauge("bot_recent_rate",
 		"A KPI's rate since its last significant change, over at most a week, without an incident that is over. For acceptances, it is "+
-			"the share of the latest requests in office hours that were accepted. It leaves out the hours that BotEventsMissing "+
-			"reports. A period without observations does not change it.")
+			"the share of the latest requests in office hours that were accepted. A period without observations does not change it.")
 	ThresholdApplies = subjectGauge("bot_threshold_applies",
 		"1 if a KPI's default threshold applies, and 0 if it does not, for example during an incident.")
 

@@ -99,7 +99,7 @@ func (s *Subject) isExcused(hour int64) bool {
 }
 
 // acceptedWhileOpen returns the share of the latest requests in office hours that were accepted, or 0 if there were none. A desk
-// that does not open or closes early, as on a holiday, is closed. It has an incident for that, and the result falls to 0 after maxHours.
+// that does not open, as on a holiday, is still closed. It has an incident for that, and the result falls to 0 after maxHours.
 func (s *Subject) acceptedWhileOpen() float64 {
 	const minRequests, minHours, maxHours = 30, 4, 6 * hoursPerDay
 	p := s.profile
@@ -111,13 +111,11 @@ func (s *Subject) acceptedWhileOpen() float64 {
 		closed[i] = staysClosed || p.acceptsNothing(hour) && p.isUsuallyClosed(hour)
 	}
 
-	in := &s.detectors[0].incident
 	var open sample
 	hours := 0
 	for i := int64(maxHours); i > 0 && (open.size < minRequests || hours < minHours); i-- {
 		isPartlyClosed := closed[i-1] || closed[i] || closed[i+1] // a desk can open and close at half past
-		isReported := in.isReported() && start+i >= in.since/minutesPerHour
-		if !isPartlyClosed && !isReported && !in.isOverAndIncluded(start+i) {
+		if !isPartlyClosed && !s.detectors[0].incident.isOverAndIncluded(start+i) {
 			open.add(p.spec.Scale.sampleOf(p.at(start + i)))
 			hours++
 		}

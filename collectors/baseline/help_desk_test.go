@@ -109,19 +109,6 @@ func TestRecentAcceptancesCoverOnlyOfficeHours(t *testing.T) {
 	}
 }
 
-func TestRecentAcceptancesLeaveOutAnIncidentThatHasItsOwnAlert(t *testing.T) {
-	s := officeDesk(learned, 23, inHours(12, 18, 0))
-	now := atHour(learned + 23)
-	assert.Zero(t, s.Recent(now), "without an incident")
-
-	in := &s.detectors[0].incident
-	*in = incident{evidence: evidence{since: (learned + 12) * minutesPerHour}, peak: 1, opened: (learned + 14) * minutesPerHour}
-	assert.InDelta(t, 0.9, s.Recent(now), 1e-9)
-
-	in.explained = true
-	assert.Zero(t, s.Recent(now), "an explained incident does not alert")
-}
-
 func TestLastWeeksHolidayDoesNotExcuseAnOutage(t *testing.T) {
 	accepted := inHours(-hoursPerWeek, -hoursPerWeek+24, 0)
 	assert.InDelta(t, 0.9, officeDesk(learned, 23, accepted).Recent(atHour(learned+23)), 1e-9, "closed as usual")

@@ -27,9 +27,6 @@ func (in *incident) isOverAndIncluded(hour int64) bool {
 	return in.closed != 0 && hour >= in.since/minutesPerHour && hour <= in.fixed()/minutesPerHour
 }
 
-// isReported reports whether the incident is open, and has an alert of its own.
-func (in *incident) isReported() bool { return in.isOpen() && !in.explained }
-
 // fixed returns the minute in which a closed incident probably ended.
 func (in *incident) fixed() int64 { return cmp.Or(in.recovery.since, in.closed) }
 

@@ -35,10 +35,9 @@ type Subject struct {
 
 // cache holds the results that read up to a week of the profile, until the profile changes.
 type cache struct {
-	recent       float64
-	hasRecent    bool
-	recentDuring bool  // an incident was being reported
-	recentAfter  int64 // the minute in which the incident that recent leaves out closed
+	recent      float64
+	hasRecent   bool
+	recentAfter int64 // the minute in which the incident that recent leaves out closed
 
 	silence     Silence // covers the hours that have ended
 	silentUntil int64   // the first hour that it does not cover

@@ -126,7 +126,7 @@ func (s *Subject) Recent(now int64) float64 {
 		return 0
 	}
 	in := &s.detectors[0].incident
-	if s.hasRecent && s.recentAfter == in.closed && s.recentDuring == in.isReported() {
+	if s.hasRecent && s.recentAfter == in.closed {
 		return s.recent
 	}
 	if s.spec.Queue {
@@ -136,7 +136,6 @@ func (s *Subject) Recent(now int64) float64 {
 	}
 	s.hasRecent = true
 	s.recentAfter = in.closed
-	s.recentDuring = in.isReported()
 	return s.recent
 }
 

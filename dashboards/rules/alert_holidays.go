@@ -26,14 +26,6 @@ func (b *builder) unlessOnHoliday(e promql.Expr) promql.Expr {
 	return e.UnlessAny(b.onHoliday(0))
 }
 
-// lowestOutsideHolidays returns the lowest value of each series in a window, without the values on holidays.
-func (b *builder) lowestOutsideHolidays(s promql.Selector, w Duration) promql.Expr {
-	if len(b.cfg.Holidays) == 0 {
-		return s.EachOver("min_over_time", w.window())
-	}
-	return b.unlessOnHoliday(s.Each()).Over("min_over_time", w.window(), (15 * minute).window())
-}
-
 // unlessHoliday mutes a rule during the holidays, and while its window reaches into one of them.
 func (b *builder) unlessHoliday(e promql.Expr, w Duration) promql.Expr {
 	if len(b.cfg.Holidays) == 0 {
@@ -42,19 +34,24 @@ func (b *builder) unlessHoliday(e promql.Expr, w Duration) promql.Expr {
 	return e.UnlessAny(b.onHoliday(0)).UnlessAny(b.onHoliday(w))
 }
 
-// unlessHoliday mutes the rule during the holidays. An incident that was open on a holiday can end only once its events are due
-// again, which may be after a weekend. It therefore stays muted until its deviation shows that clearly more events are missing.
+// unlessHoliday mutes the rule during the holidays, and while an incident is left over from one of them.
 func (i incidentAlert) unlessHoliday(sel selection, e promql.Expr) promql.Expr {
-	const factor, spare, longWeekend = 1.2, 0.5, 4 * day
 	if len(sel.cfg.Holidays) == 0 {
 		return e
 	}
+	return e.UnlessAny(sel.onHoliday(0)).Unless(i.leftFromHoliday(sel))
+}
+
+// leftFromHoliday selects the incidents that were open on one of the holidays, of which there must be some. Such an incident can end
+// only once its events are due again, which may be after a weekend. It is selected until clearly more events are missing.
+func (i incidentAlert) leftFromHoliday(sel selection) promql.Expr {
+	const factor, spare, longWeekend = 1.2, 0.5, 4 * day
 	deviation := i.series(sel.scope, collectors.BaselineDeviation).Each().Max(sel.perBot()...)
 	// The deviation is below 1 between incidents, so a later incident is not muted.
 	onHoliday := deviation.AndAny(sel.onHoliday(0)).Or(deviation.Where("<", 1))
 	atItsEnd := onHoliday.Over("last_over_time", longWeekend.window(), (15*minute).window()).Where(">=", 1)
 	limit := promql.Number(factor).Mul(atItsEnd).Add(promql.Number(spare))
-	return e.UnlessAny(sel.onHoliday(0)).Unless(deviation.Compare("<", limit))
+	return deviation.Compare("<", limit)
 }
 
 // during returns an expression that has a result while it is this date in the given time zone. The

@@ -1,6 +1,7 @@
 package benchmark
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -96,8 +97,9 @@ func TestListedHalfDayIsQuietButHidesNoLaterFailure(t *testing.T) {
 				return
 			}
 			require.NotEmpty(t, first)
-			assert.Equal(t, c.alert, first[0].alert.Name)
 			assert.True(t, c.within.contains(first[0].minute), describeAlerts(first))
+			isWanted := func(n notification) bool { return n.alert.Name == c.alert && n.minute == first[0].minute }
+			assert.True(t, slices.ContainsFunc(first, isWanted), describeAlerts(first))
 		})
 	}
 }
