@@ -103,3 +103,25 @@ func TestListedHalfDayIsQuietButHidesNoLaterFailure(t *testing.T) {
 		})
 	}
 }
+
+// A desk that never closes fails for good at 13:00 on a listed Thursday, which looks like a half day until midnight.
+func TestFailureOnAListedHolidayAlertsTheNextDay(t *testing.T) {
+	listed := days(17, 18)
+	for name, settings := range testutil.SampleMap(1, map[string]string{
+		"default":       "{}",
+		"critical":      "{BotHandoverUnanswered: {severity: critical}}",
+		"the only rule": "{BotEventsMissing: {disabled: true}}",
+	}) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			config := listHolidays(listed) + "\nalerts: " + settings
+			m := monitoring{rules: loadConfiguredRules(t, "Unanswered", config), scrapeInterval: 4, evaluationInterval: 4}
+			watched := days(17, 19)
+			changes := with(handoverRate(0.4), during(from(listed.from+13*hour), acceptedShare(0)))
+			history := m.scrapeFullBot(newRandom(9, 0), 400, days(4, 19), changes)
+			first := firstNotifications(notify(t, m.evaluate(t, history, watched).Alerts(), watched))
+			require.NotEmpty(t, first)
+			assert.True(t, lasting(listed.until, 12*hour).contains(first[0].minute), describeAlerts(first))
+		})
+	}
+}
