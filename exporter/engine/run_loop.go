@@ -42,13 +42,12 @@ func (e *Engine) Run(ctx context.Context, source stream.Source) error {
 // follow opens the source and applies its messages until an error occurs.
 func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 	e.prepareReopening()
-	at := e.Position()
-	info, err := e.source.Open(ctx, at)
+	info, err := e.openSource(ctx)
 	if err == nil && info.FilterChange != nil && e.cfg.OnMismatch == config.Reset {
 		err = info.FilterChange // the administrator has asked for a recount
 	}
 	if err == nil {
-		err = checkCoversWatermark(info, e.gate.watermarkIn(at).Seq)
+		err = checkCoversWatermark(info, e.gate.watermarkIn(e.Position()).Seq)
 	}
 	if err == nil && info.LastAppliedMissing {
 		err = e.verifyHistory(ctx, info)

@@ -133,7 +133,23 @@ func (f *follower) Open(ctx context.Context, at stream.Position) (stream.Info, e
 	if isList {
 		m.margin = m.timing.margin
 	}
-	return f.Source.Open(ctx, at)
+	info, err := f.Source.Open(ctx, at)
+	var change *stream.Mismatch
+	if errors.As(err, &change) && change.Field == stream.FieldStreams {
+		change.Previous = f.single.sourceAt(at)
+	}
+	return info, err
+}
+
+// sourceAt returns a source that only reads the stream or the list of a position. It returns nil if the position names no stream.
+func (s *Source) sourceAt(at stream.Position) stream.Source {
+	o := Options{API: s.opts.API, Stream: at.Stream, Subjects: at.Subjects, Foreign: true, Logger: s.opts.Logger, Failed: s.opts.Failed}
+	previous, err := NewSource(s.nc, o)
+	if err != nil {
+		return nil
+	}
+	previous.timing = s.timing
+	return previous.Follow()
 }
 
 var errNotListable = errors.New("a list in --nats.stream cannot include")

@@ -129,6 +129,7 @@ type Mismatch struct {
 	Stream      string    // the stream that differs; may be empty
 	Details     string    // the difference and its remedy
 	Resume      *Position // where to continue without counting a message twice; may be nil
+	Previous    Source    // reads the streams of the position, if the user has changed the list; may be nil
 	IsUnrelated bool      // whether a stream is probably not the successor of the counted stream
 }
 

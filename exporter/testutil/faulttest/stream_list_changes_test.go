@@ -86,6 +86,48 @@ func TestMoveFromCombinedStreamCountsEachEventOnce(t *testing.T) {
 	}
 }
 
+// The streams change right after a crash. A copy has other stored times than its origin, and a removed stream has events that the
+// others lack, so only the previous streams lead to the values that were scraped.
+func TestChangeAfterCrashKeepsScrapedValues(t *testing.T) {
+	inParallel(t)
+	for name, change := range map[string]struct{ from, to string }{
+		"combined stream to its origins": {"--nats.stream=SUPPORT", allStreams},
+		"list to a shorter list":         {allStreams, "--nats.stream=ASSISTANT,SURVEY"},
+		"list to one stream":             {allStreams, "--nats.stream=ASSISTANT"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s, _ := servicesOnOneServer(t)
+			s.combineInto("SUPPORT")
+			d := s.newExporter("--checkpoint.interval=1h")
+			s.countChatsAheadOfCheckpoint(d, change.from)
+			waited := d.Value("bot_handover_wait_seconds_sum", `bot="shop"`)
+			require.Positive(t, waited)
+			require.Equal(t, -1, d.Stop(syscall.SIGKILL), d)
+
+			d.start(change.to)
+			d.Ready()
+			s.requireAllChats(d)
+			require.Equal(t, waited, d.Value("bot_handover_wait_seconds_sum", `bot="shop"`))
+		})
+	}
+}
+
+// The combined stream is deleted after the crash, so the scraped messages must come from its origins.
+func TestMoveFromDeletedCombinedStreamCountsEachEventOnce(t *testing.T) {
+	inParallel(t)
+	s, _ := servicesOnOneServer(t)
+	s.combineInto("SUPPORT")
+	d := s.newExporter("--checkpoint.interval=1h")
+	s.countChatsAheadOfCheckpoint(d, "--nats.stream=SUPPORT")
+	require.Equal(t, -1, d.Stop(syscall.SIGKILL), d)
+	require.NoError(t, s.js.DeleteStream(t.Context(), "SUPPORT"))
+
+	d.start(allStreams)
+	s.requireAllChats(d)
+	require.Contains(t, d.Err.String(), "failed to replay the scraped messages from the previous streams")
+}
+
 // combineInto creates a stream that copies the three streams. The services then publish a message only after the previous message has
 // been copied. Otherwise NATS could reorder the copies, and the move would skip the messages that had not been copied yet.
 func (s *services) combineInto(name string) {
@@ -194,10 +236,10 @@ func (s *services) publishChats() int {
 
 // countChatsAheadOfCheckpoint starts the exporter, and lets it count some chats that its checkpoint includes and some that only a scrape
 // includes. It returns the number of chats in the checkpoint.
-func (s *services) countChatsAheadOfCheckpoint(d *daemon) (saved int) {
+func (s *services) countChatsAheadOfCheckpoint(d *daemon, args ...string) (saved int) {
 	s.t.Helper()
 	saved = s.publishChats()
-	d.start()
+	d.start(args...)
 	d.Until("a checkpoint covers all chats", func() bool { return d.checkpointSeq(d.storage) == chatCounts(saved).total() })
 	s.publishChats()
 	s.requireAllChats(d)
