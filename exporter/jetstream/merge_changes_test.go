@@ -236,6 +236,21 @@ func TestChangeAfterACrashNeedsNoNewEventsForRejectedMessages(t *testing.T) {
 	tm.count("A,B", "a=2 lost=0")
 }
 
+// The previous list cannot be replayed, because one of its streams is gone.
+func TestRemovingADeletedStreamAfterACrashNeedsNoNewEvents(t *testing.T) {
+	t.Parallel()
+	tm := newTeam(t, "A", "B", "C")
+	tm.send("a.x")
+	tm.count("A,B,C", "a=1 lost=0")
+	crash := tm.backUp()
+	store(t, tm.nc, "a.x", "not JSON")
+	tm.send("a.x")
+	tm.count("A,B,C", "a=2 lost=0")
+	crash()
+	tm.remove("C")
+	tm.count("A,B", "a=2 lost=0")
+}
+
 func TestCrashWithDeletedMessagesBehindAFilterIsNoMismatch(t *testing.T) {
 	t.Parallel()
 	tm := newTeam(t, "A", "B")
