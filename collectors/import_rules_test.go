@@ -116,8 +116,8 @@ var core = []string{
 	"collectors", "collectors/baseline", "collectors/codec", "collectors/configfile", "collectors/event", "collectors/event/spelling",
 	"collectors/metric", "collectors/self", "collectors/session", "collectors/session/internal/table",
 	"exporter/config", "exporter/engine", "exporter/expose", "exporter/history", "exporter/jetstream", "exporter/mapping",
-	"exporter/partition", "exporter/prefetch", "exporter/storage", "exporter/stream", "exporter/textinput", "exporter/timetext",
-	"exporter/web",
+	"exporter/partition", "exporter/storage", "exporter/stream", "exporter/util/prefetch", "exporter/util/textinput",
+	"exporter/util/timetext", "exporter/web",
 }
 
 // isTestHelper reports whether a package exists only for tests.

@@ -29,7 +29,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
-	"github.com/bot-exporter/bot-exporter/exporter/textinput"
+	"github.com/bot-exporter/bot-exporter/exporter/util/textinput"
 )
 
 func TestBackfillEndsWithTheTotalsOfReplay(t *testing.T) {

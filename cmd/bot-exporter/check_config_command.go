@@ -9,8 +9,8 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 func checkConfigCommand(app *kingpin.Application) (string, cli.Command) {

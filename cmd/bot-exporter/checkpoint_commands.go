@@ -16,9 +16,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 func checkpointClause(app *kingpin.Application) *kingpin.CmdClause {

@@ -33,7 +33,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/daemon"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 func main() {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/catalog"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 func metricsCommand(app *kingpin.Application) (string, cli.Command) {

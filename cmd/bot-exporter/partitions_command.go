@@ -18,10 +18,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/streams"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 func partitionsCommand(app *kingpin.Application) (string, cli.Command) {

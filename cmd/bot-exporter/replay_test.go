@@ -17,7 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
-	"github.com/bot-exporter/bot-exporter/exporter/textinput"
+	"github.com/bot-exporter/bot-exporter/exporter/util/textinput"
 )
 
 const sample = "testdata/sample.ndjson"

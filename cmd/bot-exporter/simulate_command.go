@@ -13,9 +13,9 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 func simulateCommand(app *kingpin.Application) (string, cli.Command) {

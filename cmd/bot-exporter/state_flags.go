@@ -8,8 +8,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // stateFlags are the flags of the commands that modify the checkpoints of a stopped exporter.

@@ -19,7 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/input"
 	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 const controlStream = "SUPPORT"

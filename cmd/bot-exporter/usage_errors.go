@@ -16,7 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/typo"
 	"github.com/bot-exporter/bot-exporter/collectors/event/spelling"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/why"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // usage holds the parsed arguments and environment. It is used to add detail to kingpin's error

@@ -14,10 +14,10 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
-	"github.com/bot-exporter/bot-exporter/exporter/textinput"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
+	"github.com/bot-exporter/bot-exporter/exporter/util/textinput"
 )
 
 func usersClause(app *kingpin.Application) *kingpin.CmdClause {

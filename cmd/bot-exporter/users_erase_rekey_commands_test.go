@@ -15,10 +15,10 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // exporterWithUsers publishes messages from ann, bob and cat, lets an exporter count them, and

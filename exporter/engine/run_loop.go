@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/prefetch"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/util/prefetch"
 )
 
 // Run applies messages from source until ctx is canceled, and then saves a final checkpoint. It

@@ -13,12 +13,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input/count"
 	"github.com/bot-exporter/bot-exporter/exporter/input/inputfile"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // ErrNoValidEvents indicates that all events that were read from the stream were rejected.

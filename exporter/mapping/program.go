@@ -10,7 +10,7 @@ import (
 	"github.com/itchyny/gojq"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
-	"github.com/bot-exporter/bot-exporter/exporter/textinput"
+	"github.com/bot-exporter/bot-exporter/exporter/util/textinput"
 )
 
 // maxProgramBytes keeps a program within the header of a checkpoint, which stores its text.

@@ -11,9 +11,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
-	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/sharedid"
+	"github.com/bot-exporter/bot-exporter/exporter/util/bounded"
 )
 
 // Detector examines events and keeps the warnings about them. It is not safe for concurrent use.

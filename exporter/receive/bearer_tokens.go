@@ -12,7 +12,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/bot-exporter/bot-exporter/exporter/textinput"
+	"github.com/bot-exporter/bot-exporter/exporter/util/textinput"
 )
 
 // tokenList is the parsed contents of a tokens file.

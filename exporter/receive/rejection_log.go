@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter/bounded"
+	"github.com/bot-exporter/bot-exporter/exporter/util/bounded"
 )
 
 const (

@@ -17,7 +17,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
-	"github.com/bot-exporter/bot-exporter/exporter/textinput"
+	"github.com/bot-exporter/bot-exporter/exporter/util/textinput"
 )
 
 // requestBody reads the decompressed body of an HTTP request and enforces the size limit. It can be

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // Escalated chats can close hours later than others. The containment rate of a few hours therefore shows an escalation late, and

@@ -8,7 +8,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // location is the part of a bot that accounts for most of a change, such as a tool or a channel. It need not be the cause.

@@ -14,7 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // A chatEditor changes one of the 40 chats of a day in March. The events are a question, a reply, a tool call and an LLM call.

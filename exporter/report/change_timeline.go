@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // maxEarlierDays is the number of days before the period that show how much the KPIs usually swing.

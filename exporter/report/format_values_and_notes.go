@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // None is the placeholder for a missing value in human-readable output.

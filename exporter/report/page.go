@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // HTML writes the report as a self-contained page that can be emailed or printed. The page starts with the main KPIs and the

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // WhyCommand returns a shell command that looks for the cause of a change in a KPI, for the given bot, channel and time range.

@@ -8,7 +8,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // ChatsCommand returns a shell command that exports the chats with mostly negative feedback, for the given bot, channel and time

@@ -2,7 +2,7 @@ package report
 
 import (
 	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // presets are the periods that the picker offers. They are relative, so that a bookmark keeps its meaning.

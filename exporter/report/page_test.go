@@ -18,7 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // pageNow is a Wednesday.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/session"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // Period is the time range of a report, in the report's time zone.

@@ -3,7 +3,7 @@ package report
 import (
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // PeriodOf returns the whole days in the given time zone that contain the times from first to last.

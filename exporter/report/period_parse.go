@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // TimeHelp is a sentence for the help of a flag that ParseSpan parses.

@@ -3,7 +3,7 @@ package report
 import (
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // Previous returns the time range that s is compared with, where s is the period or a part of it.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // chosenPeriodRow returns the first row of CSV and JSON. It explains the rolling windows, because their rows come next. It does not

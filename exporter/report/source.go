@@ -14,7 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // Source provides historical KPI values.

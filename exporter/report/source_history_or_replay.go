@@ -6,7 +6,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // NeedsReplay reports whether the stream gives a better report on p than the history does. That is the case if the history

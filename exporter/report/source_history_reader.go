@@ -9,7 +9,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // historyReader adds up the files of a history, oldest first.

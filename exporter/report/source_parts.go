@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // A partReader returns one bot's observations for the KPI with the given index in Query.Parts, by the values of the KPI's labels.

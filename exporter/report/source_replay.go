@@ -12,7 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // Events is a Source that computes KPIs by replaying events.

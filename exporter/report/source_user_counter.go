@@ -8,7 +8,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // userCounter counts the unique users of time spans from visits; see [session.Visit].

@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // weeklyTraffic holds the messages of a period by weekday (Monday first) and hour. Its methods return averages, because totals

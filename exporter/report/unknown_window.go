@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/exporter/history"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // recordedWindows holds the rolling windows of users that a history has for each time range, oldest first. They differ from the

@@ -11,7 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // unequalPeriodsNote says why the totals of the previous period differ even if the traffic is steady, or returns "".

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // The indexes of the KPIs in Query.Events.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/bot-exporter/bot-exporter/exporter/textinput"
+	"github.com/bot-exporter/bot-exporter/exporter/util/textinput"
 )
 
 const (

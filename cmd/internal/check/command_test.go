@@ -15,12 +15,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check/emptypanels"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input/chatlog"
 	"github.com/bot-exporter/bot-exporter/exporter/input/eventfile"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // transcript runs the command, and returns the lines of its output that match a pattern, its standard error and its exit code.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/input/eventfile"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // eventFilter selects the events that the check command reports. The zero value selects all events.

@@ -17,9 +17,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // checkText runs the checker on the content of a file, with all analyses enabled.

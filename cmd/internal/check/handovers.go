@@ -3,7 +3,7 @@ package check
 import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // countPlainly makes the checker count events only to judge their handovers, which is much cheaper than explaining them.

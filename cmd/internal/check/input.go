@@ -9,10 +9,10 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/bot-exporter/bot-exporter/collectors/self"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input/inputfile"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // checkFile checks a file of traces, a chat log or a file of events. It shows the progress if standard error is a terminal.

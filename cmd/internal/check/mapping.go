@@ -12,10 +12,10 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input/eventfile"
 	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // mappingTrial runs a mapping for the check command, and collects what its author needs to know.

@@ -9,8 +9,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check/explain"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input/chatlog"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // checkTable prints how a table of messages was read, and checks its events in time order.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // SuggestedFlags returns the shell-quoted flags that make another command read the same file and

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // Default values of --nats.url and --nats.inbox-prefix.

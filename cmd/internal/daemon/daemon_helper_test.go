@@ -20,7 +20,6 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
@@ -28,6 +27,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // testLog collects a log in the logfmt format.

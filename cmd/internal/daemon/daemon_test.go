@@ -19,7 +19,6 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
@@ -27,6 +26,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // The serve flags configure several components, which must agree on the stream name and the

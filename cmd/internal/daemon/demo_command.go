@@ -15,10 +15,10 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 

@@ -20,10 +20,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/why"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 func TestDemoStoryCoversLastWeekAndLastMonthOnEveryDay(t *testing.T) {

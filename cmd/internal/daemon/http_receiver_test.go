@@ -15,12 +15,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // postTurn sends a span with one turn of the bot shop.

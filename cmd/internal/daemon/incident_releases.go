@@ -7,7 +7,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // releaseFinder looks up releases in the report history, given the directory of the checkpoints. It skips unreadable files,

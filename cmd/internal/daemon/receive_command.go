@@ -11,9 +11,9 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // ReceiveCommand registers the receive command, which accepts events over HTTP and publishes them

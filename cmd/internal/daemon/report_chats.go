@@ -18,8 +18,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/input/count"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
-	"github.com/bot-exporter/bot-exporter/exporter/throttle"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/throttle"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 	"github.com/bot-exporter/bot-exporter/exporter/web/reportpage"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 	"github.com/bot-exporter/bot-exporter/exporter/web/reportpage"
 )
 

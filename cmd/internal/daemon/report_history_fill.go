@@ -13,7 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/input"
 	"github.com/bot-exporter/bot-exporter/exporter/input/count"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
-	"github.com/bot-exporter/bot-exporter/exporter/throttle"
+	"github.com/bot-exporter/bot-exporter/exporter/util/throttle"
 )
 
 const (

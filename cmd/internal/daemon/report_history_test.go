@@ -20,7 +20,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 	"github.com/bot-exporter/bot-exporter/exporter/web/reportpage"
 )
 

@@ -19,8 +19,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
-	"github.com/bot-exporter/bot-exporter/exporter/throttle"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/throttle"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 func TestReplayForAReportIsLimited(t *testing.T) {

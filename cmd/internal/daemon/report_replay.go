@@ -12,7 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
-	"github.com/bot-exporter/bot-exporter/exporter/throttle"
+	"github.com/bot-exporter/bot-exporter/exporter/util/throttle"
 )
 
 // maxReportMessages is the size of the largest stream that /report replays. A replay builds a second

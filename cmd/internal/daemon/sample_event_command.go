@@ -5,7 +5,7 @@ import (
 	"net"
 	"net/url"
 
-	"github.com/bot-exporter/bot-exporter/exporter/console"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // sampleEventCommand returns a shell command that sends one event to the receiver from the same

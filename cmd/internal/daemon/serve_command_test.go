@@ -17,10 +17,10 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 	"github.com/bot-exporter/bot-exporter/exporter/web/statuspage"
 )

@@ -1,9 +1,9 @@
 package daemon
 
 import (
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // mayShare reports whether other applications may use the subjects. A partition's subjects exist only for the exporter.

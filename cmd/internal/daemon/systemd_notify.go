@@ -9,8 +9,8 @@ import (
 
 	systemd "github.com/coreos/go-systemd/v22/daemon"
 
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // statusSource is the part of the engine whose state is reported to systemd.

@@ -11,10 +11,10 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input/chatlog"
 	"github.com/bot-exporter/bot-exporter/exporter/input/chatlog/times"
 	"github.com/bot-exporter/bot-exporter/exporter/input/inputfile"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // NewFile returns the file that the flags select, or nil if they select none.

@@ -19,10 +19,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input/count"
 	"github.com/bot-exporter/bot-exporter/exporter/input/inputfile"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 func writeFile(t *testing.T, name, content string) {

@@ -10,8 +10,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/suggest"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // Flags select the historical events to read and the settings to count them with.

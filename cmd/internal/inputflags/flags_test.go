@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 func TestFollowUpCommandKeepsTheInputAndTheSettings(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/report"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // ToHelp is the part of the help for --to that all commands share.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // FollowUp builds the commands that an output suggests as the next step. They read the same input

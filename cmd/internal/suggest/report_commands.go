@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/why"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // Why returns the builder of the why commands on a report's page. The shell-quoted flags select the input and its settings.

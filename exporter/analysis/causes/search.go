@@ -15,7 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/why"
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
 	"github.com/bot-exporter/bot-exporter/exporter/input/count"
-	"github.com/bot-exporter/bot-exporter/exporter/throttle"
+	"github.com/bot-exporter/bot-exporter/exporter/util/throttle"
 )
 
 // limits bound one search.

@@ -17,7 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/input/count"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 func dayOfStory(n int) timetext.TimeRange {

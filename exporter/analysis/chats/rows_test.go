@@ -13,7 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 func readRows(t *testing.T, segment, story string) *Rows {

@@ -16,7 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // The golden file covers two exports of one bot's chats: all channels as CSV, and half an hour on

@@ -3,7 +3,7 @@ package lookback
 import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // WithoutHolidays corrects the days off by comparing each day of a period with the same hours of earlier days. The function traffic

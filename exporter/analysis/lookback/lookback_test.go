@@ -14,7 +14,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 var end = time.Date(2026, 3, 13, 15, 0, 0, 0, time.UTC)

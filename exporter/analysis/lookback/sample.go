@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/lookback"
 	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // findWeekend sets the days off of all periods. The new period can only remove a day off, so that a bad release cannot pass for one.

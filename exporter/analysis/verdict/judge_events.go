@@ -9,7 +9,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // Options select the release to judge and the chats to judge it by.

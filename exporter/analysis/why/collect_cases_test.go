@@ -16,7 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // For each kind of failure, the golden file lists the chats, replies or calls that are examined.

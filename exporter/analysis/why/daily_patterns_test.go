@@ -12,7 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // The attribute IDs of the generated traffic.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // TimeLayout is the format of the times in an answer.

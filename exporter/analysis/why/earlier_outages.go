@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 const (

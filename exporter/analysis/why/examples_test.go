@@ -17,7 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 func number(text string) float64 {

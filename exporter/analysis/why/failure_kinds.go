@@ -11,7 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event/spelling"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // Question defines a kind of failure to investigate, such as abandoned chats or slow replies. It

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // minReleaseOdds is how much better a release must fit the start of a problem than a random time of the day does. If a bot has several

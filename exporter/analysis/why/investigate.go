@@ -8,7 +8,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // ErrEmptyPeriod indicates that the period to analyze is outside the time that the input covers.

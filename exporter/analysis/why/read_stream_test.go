@@ -14,7 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // Chats at the edges of the periods must be judged as if the whole stream had been read.

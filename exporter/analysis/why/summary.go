@@ -11,8 +11,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 func TestSummaryNamesOnlyWhatIsSafeAndLikely(t *testing.T) {

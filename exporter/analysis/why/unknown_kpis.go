@@ -9,9 +9,9 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // checkKPIIsKnown returns an error if the input lacks the data for the question. The argument log is nil for events.

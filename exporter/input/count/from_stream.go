@@ -12,7 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // maxAttempts is how many times in a row reading may fail without progress before Stream gives up.

@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/prefetch"
+	"github.com/bot-exporter/bot-exporter/exporter/util/prefetch"
 )
 
 // Message is one message in a file. It is valid only until the callback that receives it returns.

@@ -9,11 +9,11 @@ import (
 	"io"
 	"regexp"
 
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input/chatlog/rows"
 	"github.com/bot-exporter/bot-exporter/exporter/input/eventfile"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
-	"github.com/bot-exporter/bot-exporter/exporter/textinput"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
+	"github.com/bot-exporter/bot-exporter/exporter/util/textinput"
 )
 
 // Kind is the type of a file's content.

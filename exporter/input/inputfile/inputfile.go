@@ -14,10 +14,10 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input/chatlog"
 	"github.com/bot-exporter/bot-exporter/exporter/input/count"
 	"github.com/bot-exporter/bot-exporter/exporter/input/eventfile"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // File is an input file, which is opened when it is first needed.

@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 func TestMappingAppliesToAPossibleChatLogOnlyIfItYieldsAnEvent(t *testing.T) {

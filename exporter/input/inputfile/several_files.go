@@ -14,8 +14,8 @@ import (
 	"syscall"
 	"unicode"
 
-	"github.com/bot-exporter/bot-exporter/exporter/console"
-	"github.com/bot-exporter/bot-exporter/exporter/textinput"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
+	"github.com/bot-exporter/bot-exporter/exporter/util/textinput"
 )
 
 // maxArguments is a number of file names that safely fits the system's limit on the length of a command.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
+	"github.com/bot-exporter/bot-exporter/exporter/util/bounded"
 )
 
 // maxEntries limits the number of summaries on a Board, of which there is one for each receiver and service.

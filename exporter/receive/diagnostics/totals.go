@@ -3,11 +3,11 @@ package diagnostics
 import (
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
+	"github.com/bot-exporter/bot-exporter/exporter/util/bounded"
 )
 
 // This file compares the totals of a service: its LLM calls inside and outside turns, its turns with and without LLM calls, and

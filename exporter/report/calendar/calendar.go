@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // MaxFactor returns how much worse the odds can be at the same time of each week. Anything worse is a repeated outage.

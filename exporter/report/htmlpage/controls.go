@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // Controls hold the state of the period picker and the filters of a served page.

@@ -13,7 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // inDecember returns a time in December 2026, in UTC. For example, 7.5 is noon on 7 December.

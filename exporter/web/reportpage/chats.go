@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/report"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // formatChats selects a CSV file with chats instead of a report.

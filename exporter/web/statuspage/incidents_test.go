@@ -15,7 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 func TestStatusPageListsOpenIncidentsAndLearningBots(t *testing.T) {

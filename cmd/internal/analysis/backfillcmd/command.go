@@ -17,10 +17,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/backfill"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // Command registers the backfill command, which writes historical samples for Prometheus.

@@ -15,9 +15,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // Command registers the chats command, which exports one row per chat.

@@ -17,10 +17,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/suggest"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
 	"github.com/bot-exporter/bot-exporter/exporter/input/count"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // Command registers the report command, which compares the KPIs of a period with the previous

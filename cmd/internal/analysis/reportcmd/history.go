@@ -20,7 +20,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // historySource returns the history of the exporter with the given data directory, if the report should read it instead of

@@ -13,8 +13,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/verdict"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // Command registers the verdict command, which tests whether a release made the KPIs worse.

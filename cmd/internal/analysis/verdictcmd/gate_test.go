@@ -18,13 +18,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/verdict"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 func TestOnlyPassApprovesTooFewChats(t *testing.T) {

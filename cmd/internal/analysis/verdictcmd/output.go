@@ -14,8 +14,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/rejections"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/verdict"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // printResult prints the comparison for human readers, followed by the verdict and the next step.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 func TestWhySaysWhichPartsOfALargeStreamItRead(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // writeCoverage says what was read and how to read more, unless everything was read.

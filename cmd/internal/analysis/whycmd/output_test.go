@@ -19,7 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/why"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 var december = analysistest.December

@@ -9,8 +9,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // channelStats summarizes the events of one bot on one channel.

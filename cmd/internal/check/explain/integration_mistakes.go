@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // maxCoincidences is how many suspicious chats or events are put down to chance. The checks that

@@ -2,7 +2,7 @@ package explain
 
 import (
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/console"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // NewForTable returns an Explainer for the sorted events of a table of messages. Its advice is about columns, because the reader has

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // Order is the order of the day, the month and the year in dates that consist of numbers.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // minutesAndSeconds matches what remains of a time with a fraction of a second after Excel has saved it as CSV.

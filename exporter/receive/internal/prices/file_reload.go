@@ -7,7 +7,7 @@ import (
 	"os"
 	"sync"
 
-	"github.com/bot-exporter/bot-exporter/exporter/textinput"
+	"github.com/bot-exporter/bot-exporter/exporter/util/textinput"
 )
 
 // File is a price list that is reloaded when its file changes. It is safe for concurrent use.

@@ -11,8 +11,8 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
+	"github.com/bot-exporter/bot-exporter/exporter/util/bounded"
 )
 
 const (

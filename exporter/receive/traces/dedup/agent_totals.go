@@ -1,8 +1,8 @@
 package dedup
 
 import (
-	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/util/bounded"
 )
 
 // An agent run's token total is counted as an LLM call only if the run's calls have no spans. A run

@@ -6,7 +6,7 @@ import (
 	"math"
 	"sync"
 
-	"github.com/bot-exporter/bot-exporter/exporter/bounded"
+	"github.com/bot-exporter/bot-exporter/exporter/util/bounded"
 )
 
 // This file chooses the scale of scores that declare no range. A single score cannot show its scale,

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/util/bounded"
 )
 
 // Assembler assembles spans into conversation turns. A turn is represented by its root span, which

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/util/bounded"
 )
 
 // This file matches Langfuse scores to turns. A score names no service, so it takes its bot from its

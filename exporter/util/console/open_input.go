@@ -7,7 +7,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/bot-exporter/bot-exporter/exporter/textinput"
+	"github.com/bot-exporter/bot-exporter/exporter/util/textinput"
 )
 
 // UnreadableError reports that a file is missing or cannot be read, as opposed to having invalid
