@@ -263,7 +263,7 @@ func (r *streamReaders) countRanges(ranges []timetext.TimeRange) map[string][]fl
 	require.NoError(r.t, err)
 	in.NATS.URLs = []string{valueOfFlag(r.url)}
 	in.Stream.Stream = valueOfFlag(r.streams)
-	in.Stream.Foreign = true
+	in.Stream.MappingIsConfigured = true
 	if len(r.more) > 0 {
 		in.Stream.Subjects = strings.Split(valueOfFlag(r.more[0]), ",")
 	}

@@ -7,8 +7,8 @@ import (
 )
 
 // AllRejectedRemedy tells the user what to do if all events are rejected.
-func AllRejectedRemedy(hasMapping bool) string {
-	if hasMapping {
+func AllRejectedRemedy(mappingIsInEffect bool) string {
+	if mappingIsInEffect {
 		return "correct the mapping, as " + stream.MappingGuide + " describes"
 	}
 	return "events must follow the schema in deploy/events/README.md; " + stream.MappingAdvice

@@ -43,14 +43,14 @@ type Status struct {
 	// 0 if there was none. Scrapers have not yet seen any series that started after this time.
 	LastScrapeTime int64
 
-	Lost             uint64           // number of messages that the broker lost after they had been applied or scraped
-	Mismatch         *stream.Mismatch // set in PhaseMismatch
-	Advice           []stream.Advice  // problems found by the last check of the stream's settings; must not be modified
-	CheckpointFailed bool             // whether the last attempt to write a checkpoint failed
-	AllRejected      bool             // whether the engine has caught up and all recent events were invalid
-	HasMapping       bool             // whether a mapping translates the messages
-	KeepsMapping     bool             // whether that mapping comes from the checkpoint, because none is configured
-	NeedsMapping     bool             // whether messages in another format were rejected after that mapping was dropped
+	Lost              uint64           // number of messages that the broker lost after they had been applied or scraped
+	Mismatch          *stream.Mismatch // set in PhaseMismatch
+	Advice            []stream.Advice  // problems found by the last check of the stream's settings; must not be modified
+	CheckpointFailed  bool             // whether the last attempt to write a checkpoint failed
+	AllRejected       bool             // whether the engine has caught up and all recent events were invalid
+	MappingIsInEffect bool             // whether a mapping translates the messages
+	KeepsMapping      bool             // whether that mapping comes from the checkpoint, because none is configured
+	NeedsMapping      bool             // whether messages in another format were rejected after that mapping was dropped
 
 	stream          stream.Info
 	firstSeq        uint64 // the start of the stream when checkFilteredBatch last asked for it
@@ -151,7 +151,7 @@ func (e *Engine) statusLocked() Status {
 	s.CheckpointFailed = e.checkpointer.unsaved.Load()
 	s.AllRejected = s.CaughtUp && e.allRejected()
 	s.KeepsMapping = e.keepsMapping()
-	s.HasMapping = e.cfg.Mapping != nil || s.KeepsMapping
+	s.MappingIsInEffect = e.cfg.Mapping != nil || s.KeepsMapping
 	if e.active.Mapping != nil {
 		s.Position.Events = e.total(collectors.Events)
 	}

@@ -138,7 +138,7 @@ func (in *Events) readStream(ctx context.Context, set *collectors.Set, o ReadOpt
 	case isEmpty && source.MatchesNothing():
 		err = fmt.Errorf("stream %s does not store the subjects %s; correct --nats.stream or --nats.subjects%s",
 			in.Stream.Stream, subjects, advice)
-	case isEmpty && counted.HasMessages && (set.Clock() == 0 || in.Stream.HasMapping()) && o.Until.IsZero(): // Ticks alone are normal.
+	case isEmpty && counted.HasMessages && (set.Clock() == 0 || in.Stream.MappingIsInEffect()) && o.Until.IsZero(): // Ticks alone are normal.
 		in.Log.Warn("found no events among the stream's messages; "+in.rejectionHint(0)+advice, "stream", in.Stream.Stream, "subjects", subjects)
 	}
 	return read, err

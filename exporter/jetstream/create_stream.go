@@ -20,7 +20,7 @@ func (s *Source) ensure(ctx context.Context) error {
 	settings := *s.opts.Create
 	settings.API = s.opts.API
 	settings.MaxEventSize = s.opts.MaxEventSize
-	settings.Foreign = s.opts.Foreign
+	settings.IsForMapping = s.opts.MappingIsConfigured
 	created, err := EnsureStream(ctx, s.nc, settings)
 	if errors.Is(err, ErrFewServers) {
 		if s.fewServersSince.IsZero() {
@@ -34,7 +34,7 @@ func (s *Source) ensure(ctx context.Context) error {
 		created, err = EnsureStream(ctx, s.nc, settings)
 	}
 	overlaps := errors.Is(err, &jetstream.APIError{ErrorCode: codeOverlap})
-	if overlaps && s.opts.Foreign {
+	if overlaps && s.opts.MappingIsConfigured {
 		return fmt.Errorf("%w; %s", err, s.overlapRemedy(ctx))
 	}
 	if overlaps {

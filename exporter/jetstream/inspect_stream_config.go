@@ -94,7 +94,7 @@ func (s *Source) inspect(ctx context.Context, at stream.Position) (Report, error
 // adviseOnSubjects returns a warning if the stream's subjects do not fit the configured subjects.
 func (s *Source) adviseOnSubjects(c *jetstream.StreamConfig) []stream.Advice {
 	all := possibleSubjects(c, s.originConfig)
-	if s.opts.HasMapping() && !s.opts.isListed && c.Description == foreignDescription && slices.Equal(all, c.Subjects) {
+	if s.opts.MappingIsInEffect() && !s.opts.isListed && c.Description == foreignDescription && slices.Equal(all, c.Subjects) {
 		return s.adviseOnCreatedSubjects(c)
 	}
 	unmatched := unmatchedFilters(s.ownSubjects(s.wantedFilter(c), c), all)
@@ -109,7 +109,7 @@ func (s *Source) adviseOnSubjects(c *jetstream.StreamConfig) []stream.Advice {
 	if s.opts.isListed {
 		remedy = "add this stream's subjects to --nats.subjects, or remove it from --nats.stream"
 	}
-	if !s.opts.HasMapping() {
+	if !s.opts.MappingIsInEffect() {
 		remedy = "correct --nats.subjects, or --nats.partition-prefix if you use partitions; " + stream.MappingAdvice
 	}
 	reason := fmt.Sprintf("no events can arrive on %s because the stream stores %s; %s", strings.Join(unmatched, " "), stored, remedy)
@@ -118,7 +118,7 @@ func (s *Source) adviseOnSubjects(c *jetstream.StreamConfig) []stream.Advice {
 
 // advise returns warnings about the settings of the stream and the server.
 func (s *Source) advise(info *leaderInfo) ([]stream.Advice, error) {
-	if s.opts.HasMapping() {
+	if s.opts.MappingIsInEffect() {
 		return adviseOnForeign(info.StreamInfo, time.Now().Add(info.clockOffset)), nil
 	}
 	advice, err := Advise(&info.Config, s.opts.MaxEventSize)

@@ -9,9 +9,9 @@ type KeptMapping struct {
 	IsFallback bool        // whether Subjects applies only to a stream that stores none of the default subjects
 }
 
-// HasMapping reports whether a mapping currently translates the stream's messages.
-func (o *Options) HasMapping() bool {
-	return o.Foreign || o.Kept.IsInEffect != nil && o.Kept.IsInEffect()
+// MappingIsInEffect reports whether a configured or kept mapping currently translates the stream's messages.
+func (o *Options) MappingIsInEffect() bool {
+	return o.MappingIsConfigured || o.Kept.IsInEffect != nil && o.Kept.IsInEffect()
 }
 
 // wantedFilter returns the subjects that the options select in a stream. The subjects of the kept mapping replace the default

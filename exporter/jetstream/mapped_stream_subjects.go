@@ -43,7 +43,7 @@ func (s *Source) newSubjects(c *jetstream.StreamConfig) []string {
 
 // addSubjects adds newly configured subjects to a stream that the exporter has created for a mapping, and reports whether it did.
 func (s *Source) addSubjects(ctx context.Context, c jetstream.StreamConfig) bool {
-	if !s.opts.Foreign || s.opts.Create == nil || s.opts.Applied == nil || c.Description != foreignDescription {
+	if !s.opts.MappingIsConfigured || s.opts.Create == nil || s.opts.Applied == nil || c.Description != foreignDescription {
 		return false
 	}
 	added := s.newSubjects(&c)

@@ -18,7 +18,7 @@ func (s *subjectsInMemory) SetSubjects(l []string) { *s = l }
 
 // allowNewSubjects makes a source own a stream for a mapping with the subject "chat", and returns the configuration of that stream.
 func allowNewSubjects(s *Source) jetstream.StreamConfig {
-	s.opts.Foreign = true
+	s.opts.MappingIsConfigured = true
 	s.opts.Create = &StreamSettings{Name: streamName}
 	s.opts.Applied = &subjectsInMemory{"chat"}
 	return jetstream.StreamConfig{Name: streamName, Description: foreignDescription, Subjects: []string{"chat"}, NoAck: true}

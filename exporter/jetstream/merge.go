@@ -42,7 +42,7 @@ type progress struct {
 
 func newMerger(s *Source) (*merger, error) {
 	m := &merger{opts: s.opts, timing: s.timing}
-	if !m.opts.Foreign && len(m.opts.Kept.Subjects) > 0 {
+	if !m.opts.MappingIsConfigured && len(m.opts.Kept.Subjects) > 0 {
 		m.opts.Subjects = m.opts.Kept.Subjects
 	}
 	m.opts.Subjects = canonical(m.opts.Subjects)
@@ -53,7 +53,7 @@ func newMerger(s *Source) (*merger, error) {
 	for i, name := range names {
 		in := &input{}
 		o := Options{
-			API: m.opts.API, Stream: name, Subjects: m.opts.Subjects, Foreign: true, isListed: true, StaleConsumer: consumers[i],
+			API: m.opts.API, Stream: name, Subjects: m.opts.Subjects, MappingIsConfigured: true, isListed: true, StaleConsumer: consumers[i],
 			Logger: m.opts.Logger, Failed: m.opts.Failed, Report: func(r Report) { in.inspection = r },
 		}
 		if save := m.opts.OnCreateConsumer; save != nil {

@@ -118,7 +118,7 @@ func (tm *team) start(streams string, change ...func(*timing)) *counter {
 	c.Engine, err = engine.New(cfg, checkpoints, log)
 	require.NoError(t, err)
 	report := func(r Report) { c.SetAdvice(r.Advice) }
-	source, err := NewSource(tm.reader, Options{API: tm.api, Stream: streams, Subjects: tm.subjects, Foreign: true, Logger: log, Report: report})
+	source, err := NewSource(tm.reader, Options{API: tm.api, Stream: streams, Subjects: tm.subjects, MappingIsConfigured: true, Logger: log, Report: report})
 	require.NoError(t, err)
 	for _, f := range change {
 		f(&source.timing)

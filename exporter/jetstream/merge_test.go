@@ -218,7 +218,7 @@ func TestNextProcessDeletesTheConsumersOfAList(t *testing.T) {
 	tm := newTeam(t, "A", "B")
 	saved := ""
 	for range 2 {
-		o := Options{Stream: "A,B", Foreign: true, StaleConsumer: saved, OnCreateConsumer: func(names string) { saved = names }}
+		o := Options{Stream: "A,B", MappingIsConfigured: true, StaleConsumer: saved, OnCreateConsumer: func(names string) { saved = names }}
 		r, err := NewReader(t.Context(), tm.nc, o)
 		require.NoError(t, err)
 		require.NoError(t, errorOf(r.Open(t.Context(), stream.Position{})))

@@ -76,7 +76,7 @@ func whenQuiet(ctx context.Context, interval time.Duration, lastStored func() (t
 }
 
 func (s *Source) tickOrWarn(ctx context.Context, at time.Time) {
-	if s.opts.HasMapping() { // the bots' subscribers would receive the tick
+	if s.opts.MappingIsInEffect() { // the bots' subscribers would receive the tick
 		return
 	}
 	if !s.nc.IsConnected() { // the disconnect has already been logged

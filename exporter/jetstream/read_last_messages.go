@@ -25,7 +25,7 @@ func ReadLast(ctx context.Context, nc *nats.Conn, o Options, n uint64, follow ti
 		return err
 	}
 	err = readLast(ctx, r, defaultTiming, n, follow, f)
-	if errors.Is(err, stream.ErrNoStream) && !o.HasMapping() && strings.Contains(o.Stream, ",") {
+	if errors.Is(err, stream.ErrNoStream) && !o.MappingIsInEffect() && strings.Contains(o.Stream, ",") {
 		return fmt.Errorf("%w; %s", err, missingStreamAdvice(&o))
 	}
 	return err

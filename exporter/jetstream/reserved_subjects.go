@@ -26,7 +26,7 @@ func CapturesAPI(subjects []string, api API, inboxPrefix string) bool {
 // missingStreamAdvice suggests creating the stream only if that cannot disturb other applications.
 func missingStreamAdvice(o *Options) string {
 	const otherDomain = "or set --nats.jetstream-domain if it is in another JetStream domain"
-	if o.Foreign {
+	if o.MappingIsConfigured {
 		return "name your bots' stream with --nats.stream, " + otherDomain + "; if your bots use core NATS, add --nats.create-stream " +
 			"and --nats.subjects"
 	}

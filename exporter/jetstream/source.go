@@ -28,11 +28,12 @@ type Options struct {
 	API      API      // the JetStream API that serves the stream
 	Stream   string   // stream name, or a list of names for NewReader and Follow; required
 	Subjects []string // subjects to read; empty means the whole stream
-	// Foreign means that the stream holds the bots' own messages, which a mapping translates. Such a stream is configured for its owner's
-	// needs, and its subjects may carry requests.
-	Foreign bool
-	Kept    KeptMapping     // applies only if Foreign is false
-	Known   stream.Position // an exporter's position, which can tell NewReader whether Stream is a list; may be zero
+	// MappingIsConfigured means that --mapping.file is set, so the stream holds the bots' own messages. Such a stream serves its owner's
+	// needs, and its subjects may carry requests. [Options.MappingIsInEffect] also covers a kept mapping. The readers of a
+	// list always set this field, because only a mapping can read a list.
+	MappingIsConfigured bool
+	Kept                KeptMapping     // applies only if MappingIsConfigured is false
+	Known               stream.Position // an exporter's position, which can tell NewReader whether Stream is a list; may be zero
 
 	isListed bool // whether the stream is one of a list
 
@@ -344,7 +345,7 @@ func (s *Source) describe(verified *verifiedStream) stream.Info {
 		Replicas:           verified.Config.Replicas,
 		LastAppliedMissing: verified.gone,
 	}
-	if s.opts.HasMapping() {
+	if s.opts.MappingIsInEffect() {
 		info.FilterChange = verified.filterChange
 		if len(info.Subjects) == 0 {
 			info.Deleted = uint64(verified.State.NumDeleted)

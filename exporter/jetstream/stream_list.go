@@ -33,7 +33,7 @@ func NewReader(ctx context.Context, nc *nats.Conn, o Options) (Reader, error) {
 // MayBeList reports whether o.Stream can be a list. An exporter's position, which may be zero, can show that it is a name with a comma.
 func (o *Options) MayBeList(known stream.Position) bool {
 	isKnownName := known.Stream == o.Stream && !known.IsMerged()
-	return o.HasMapping() && strings.Contains(o.Stream, ",") && !isKnownName
+	return o.MappingIsInEffect() && strings.Contains(o.Stream, ",") && !isKnownName
 }
 
 func (s *Source) reader(ctx context.Context, known stream.Position) (Reader, error) {
@@ -143,7 +143,9 @@ func (f *follower) Open(ctx context.Context, at stream.Position) (stream.Info, e
 
 // sourceAt returns a source that only reads the stream or the list of a position. It returns nil if the position names no stream.
 func (s *Source) sourceAt(at stream.Position) stream.Source {
-	o := Options{API: s.opts.API, Stream: at.Stream, Subjects: at.Subjects, Foreign: true, Logger: s.opts.Logger, Failed: s.opts.Failed}
+	o := Options{
+		API: s.opts.API, Stream: at.Stream, Subjects: at.Subjects, MappingIsConfigured: true, Logger: s.opts.Logger, Failed: s.opts.Failed,
+	}
 	previous, err := NewSource(s.nc, o)
 	if err != nil {
 		return nil

@@ -30,7 +30,7 @@ func TestListRefusesStreamsThatCannotBeMerged(t *testing.T) {
 	} {
 		tm := newTeam(t, "A")
 		tm.create("B", change)
-		r, err := NewReader(t.Context(), tm.nc, Options{Stream: "A,B", Foreign: true})
+		r, err := NewReader(t.Context(), tm.nc, Options{Stream: "A,B", MappingIsConfigured: true})
 		require.NoError(t, err)
 		_, err = r.Open(t.Context(), stream.Position{})
 		require.ErrorContains(t, err, "stream B: ")
@@ -47,16 +47,16 @@ func TestCommaMeansAListOnlyIfNoStreamHasThatName(t *testing.T) {
 		options Options
 		isList  bool
 	}{
-		"existing name":       {Options{Stream: "A,B", Foreign: true}, false},
-		"list":                {Options{Stream: "B,A", Foreign: true}, true},
-		"missing streams":     {Options{Stream: "X,Y", Foreign: true}, true},
+		"existing name":       {Options{Stream: "A,B", MappingIsConfigured: true}, false},
+		"list":                {Options{Stream: "B,A", MappingIsConfigured: true}, true},
+		"missing streams":     {Options{Stream: "X,Y", MappingIsConfigured: true}, true},
 		"no mapping":          {Options{Stream: "B,A"}, false},
-		"name to be created":  {Options{Stream: "X,Y", Foreign: true, Create: create}, false},
-		"list despite create": {Options{Stream: "X,B", Foreign: true, Create: create}, true},
-		"name with the name of an unrelated stream": {Options{Stream: "X,A", Foreign: true, Create: create}, false},
-		"only a comma": {Options{Stream: ",", Foreign: true}, false},
-		"known list":   {Options{Stream: "A,B", Foreign: true, Known: stream.Position{Stream: "A,B", Created: stream.MergedCreated}}, true},
-		"known name":   {Options{Stream: "X,Y", Foreign: true, Known: stream.Position{Stream: "X,Y", Created: fakeCreated}}, false},
+		"name to be created":  {Options{Stream: "X,Y", MappingIsConfigured: true, Create: create}, false},
+		"list despite create": {Options{Stream: "X,B", MappingIsConfigured: true, Create: create}, true},
+		"name with the name of an unrelated stream": {Options{Stream: "X,A", MappingIsConfigured: true, Create: create}, false},
+		"only a comma": {Options{Stream: ",", MappingIsConfigured: true}, false},
+		"known list":   {Options{Stream: "A,B", MappingIsConfigured: true, Known: stream.Position{Stream: "A,B", Created: stream.MergedCreated}}, true},
+		"known name":   {Options{Stream: "X,Y", MappingIsConfigured: true, Known: stream.Position{Stream: "X,Y", Created: fakeCreated}}, false},
 	} {
 		r, err := NewReader(t.Context(), tm.nc, c.options)
 		require.NoError(t, err, name)

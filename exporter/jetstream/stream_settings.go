@@ -39,7 +39,7 @@ type StreamSettings struct {
 	MaxEventSize    int           // maximum event size in bytes; raised to 64 KiB if smaller
 	DuplicateWindow time.Duration // how long the server deduplicates by Nats-Msg-Id; defaults to 2 minutes
 	Metadata        map[string]string
-	Foreign         bool // see Options.Foreign
+	IsForMapping    bool // whether the stream copies the bots' own messages for a mapping
 
 	// Fallbacks in case the server rejects the settings above.
 	FallbackMaxBytes int64    // used as MaxBytes if the account requires a size limit; 0 means no fallback
@@ -199,7 +199,7 @@ func (s StreamSettings) Config() jetstream.StreamConfig {
 
 		AllowAtomicPublish: true, // the receiver publishes events in batches
 	}
-	if s.Foreign {
+	if s.IsForMapping {
 		c.Description = cmp.Or(s.Description, foreignDescription)
 		c.Metadata = withSubjects(s.Metadata, canonical(s.Subjects))
 		c.NoAck = true // A requester would take the acknowledgment for the bot's response.

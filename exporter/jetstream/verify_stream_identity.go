@@ -33,7 +33,7 @@ func (s *Source) chooseFilter(info *jetstream.StreamInfo, at stream.Position) *v
 	v := &verifiedStream{StreamInfo: info, filter: s.wantedFilter(&info.Config)}
 	if was := canonical(at.Subjects); !at.Created.IsZero() && !sameFilter(was, v.filter, &info.Config) {
 		v.filterChange = &stream.Mismatch{Field: "subjects", Want: subjectList(was), Have: subjectList(v.filter)}
-		if s.opts.Foreign {
+		if s.opts.MappingIsConfigured {
 			v.filter = was
 		}
 	}
@@ -54,7 +54,7 @@ func (s *Source) verify(ctx context.Context, at stream.Position) (*verifiedStrea
 			return nil, err
 		}
 	}
-	if s.opts.Foreign {
+	if s.opts.MappingIsConfigured {
 		if err := checkForeignRetention(&info.Config); err != nil {
 			return nil, err
 		}
@@ -63,7 +63,7 @@ func (s *Source) verify(ctx context.Context, at stream.Position) (*verifiedStrea
 	if at.Created.IsZero() {
 		return v, nil
 	}
-	if v.filterChange != nil && !s.opts.Foreign {
+	if v.filterChange != nil && !s.opts.MappingIsConfigured {
 		v.filterChange.MatchesNothing = matchesNothing(v.filter, possibleSubjects(&info.Config, s.originConfig))
 		return nil, v.filterChange
 	}

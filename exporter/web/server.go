@@ -147,7 +147,7 @@ func ready(e Engine) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		status := e.Status()
 		if status.AllRejected {
-			w.Header().Set(WarningHeader, "all recent events were rejected: "+engine.AllRejectedRemedy(status.HasMapping))
+			w.Header().Set(WarningHeader, "all recent events were rejected: "+engine.AllRejectedRemedy(status.MappingIsInEffect))
 		}
 		if ok, why := status.Ready(); !ok {
 			http.Error(w, "not ready: "+why, http.StatusServiceUnavailable)

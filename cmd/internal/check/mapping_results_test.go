@@ -172,6 +172,6 @@ func TestOlderChatsAreFoundAfterAnInterrupt(t *testing.T) {
 
 	ctx, interrupt := context.WithCancel(t.Context())
 	interrupt()
-	require.NoError(t, c.readOlderMessages(ctx, nc, jetstream.Options{Stream: "TEAM", Foreign: true}))
+	require.NoError(t, c.readOlderMessages(ctx, nc, jetstream.Options{Stream: "TEAM", MappingIsConfigured: true}))
 	require.True(t, longer.trial.unknown.hasChat)
 }

@@ -98,8 +98,8 @@ func (f *NATSFlags) SubjectsAreSet() bool { return f.subjectsAreSet() }
 // SourceOptionsFor is like SourceOptions, for a command that can read the stream with a mapping.
 func (f *NATSFlags) SourceOptionsFor(cfg config.Config) (jetstream.Options, error) {
 	o, err := f.SourceOptions()
-	o.Foreign = cfg.Mapping != nil
-	if o.Foreign && !f.subjectsAreSet() {
+	o.MappingIsConfigured = cfg.Mapping != nil
+	if o.MappingIsConfigured && !f.subjectsAreSet() {
 		o.Subjects = f.storedSubjects
 	}
 	return o, err

@@ -23,7 +23,7 @@ const (
 // access to them, to show that credentials are needed.
 func ConnectionFlags(conn jetstream.Config, source jetstream.Options) (flags []string) {
 	impliedSubjects := defaultSubjects
-	if source.HasMapping() {
+	if source.MappingIsInEffect() {
 		impliedSubjects = ""
 	}
 	if len(source.Kept.Subjects) > 0 {

@@ -39,7 +39,7 @@ func (f *PartitionFlags) Apply(source *jetstream.Options) (p partition.Partition
 	if *f.partition == "" {
 		return p, nil, nil
 	}
-	if source.Foreign {
+	if source.MappingIsConfigured {
 		return p, nil, errors.New("--partition cannot be combined with --mapping.file; for partitions, use the bridge in " + stream.BridgeGuide)
 	}
 	if p, err = partition.Parse(*f.partition, *f.prefix); err != nil {

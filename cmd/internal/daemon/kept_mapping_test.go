@@ -73,14 +73,14 @@ func testTicksAndAdviceWait(t *testing.T, flags string) {
 	ticks, advice := observe()
 	assert.Zero(t, ticks)
 	assert.Zero(t, advice)
-	assert.True(t, reader.source.HasMapping())
+	assert.True(t, reader.source.MappingIsInEffect())
 
 	tm.publishEvent("a.turn")
-	proctest.Until(t, "the mapping is dropped", func() bool { return !eng.Status().HasMapping }, d.logged.String)
+	proctest.Until(t, "the mapping is dropped", func() bool { return !eng.Status().MappingIsInEffect }, d.logged.String)
 	ticks, advice = observe()
 	assert.EqualValues(t, 1, ticks)
 	assert.Positive(t, advice)
-	assert.False(t, reader.source.HasMapping())
+	assert.False(t, reader.source.MappingIsInEffect())
 	assert.Nil(t, eng.ConfiguredSettings().Mapping)
 }
 

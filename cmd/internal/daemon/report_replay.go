@@ -34,7 +34,8 @@ func (d *daemon) newStreamReader(eng *engine.Engine) *streamReader {
 	s := &streamReader{
 		engine: eng, nats: d.nats, maxMessages: maxReportMessages,
 		source: jetstream.Options{
-			API: d.source.API, Stream: d.source.Stream, Subjects: d.source.Subjects, Foreign: d.source.Foreign, Kept: d.source.Kept,
+			API: d.source.API, Stream: d.source.Stream, Subjects: d.source.Subjects,
+			MappingIsConfigured: d.source.MappingIsConfigured, Kept: d.source.Kept,
 		},
 	}
 	s.nats.Name = "bot-exporter /report"

@@ -33,7 +33,7 @@ func (d *daemon) loadSavedFlags(store *storage.Store, at stream.Position) *saved
 	for _, l := range d.limits {
 		s.flags.Limits[l.flag] = l.value
 	}
-	mayHaveForgottenFlags := d.source.HasMapping() && !d.source.Foreign
+	mayHaveForgottenFlags := d.source.MappingIsInEffect() && !d.source.MappingIsConfigured
 	if !mayHaveForgottenFlags {
 		s.save()
 	}

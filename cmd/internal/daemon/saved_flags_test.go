@@ -43,7 +43,7 @@ func startEmbeddedTeam(t *testing.T, flags ...string) embeddedTeam {
 	tm := embeddedTeam{t, t.TempDir()}
 	d := tm.daemon(flags)
 	d.onBroker = func(server *embedded.Server) error {
-		settings := jetstream.StreamSettings{Name: "TEAM", Subjects: []string{"a.>"}, MaxAge: 60 * oneDay, Foreign: true}
+		settings := jetstream.StreamSettings{Name: "TEAM", Subjects: []string{"a.>"}, MaxAge: 60 * oneDay, IsForMapping: true}
 		old := embedded.Message{Subject: "a.turn", Stored: noonDaysAgo(10), Data: []byte("{}")}
 		return server.Restore(t.Context(), settings.Config(), slices.Values([]embedded.Message{old}))
 	}

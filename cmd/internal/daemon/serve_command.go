@@ -202,7 +202,7 @@ func (f *serveFlags) newDaemon(std console.Stdio) (*daemon, error) {
 		// new stream.
 		d.source.Recreate = cfg.OnMismatch == config.Rebase || cfg.OnMismatch == config.Reset
 	}
-	if source.Foreign {
+	if source.MappingIsConfigured {
 		if err := f.adaptToMapping(d); err != nil {
 			return nil, err
 		}

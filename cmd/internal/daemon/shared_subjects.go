@@ -37,7 +37,7 @@ func (d *daemon) warnAboutSharedTickSubject() {
 	subject := jetstream.TickSubject(d.source.Subjects)
 	switch {
 	case d.tick == 0:
-	case d.source.HasMapping():
+	case d.source.MappingIsInEffect():
 		d.log.Warn("--nats.tick is ignored with a mapping, because your bots' subscribers would receive the ticks")
 	case d.mayShare(subject):
 		d.log.Warn("publishing ticks to a subject that other applications may use; if they cannot skip empty messages, remove --nats.tick",

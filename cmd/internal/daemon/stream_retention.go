@@ -168,7 +168,7 @@ func (c *limitChanger) change(ctx context.Context, l streamLimit, saved stream.P
 	if !differs {
 		return nil
 	}
-	if c.source.HasMapping() && c.flags.isUnchanged(l, r) {
+	if c.source.MappingIsInEffect() && c.flags.isUnchanged(l, r) {
 		c.log.Warn(l.flag+" is not applied to a stream with a mapping, because the value is unchanged or the previous value is unknown",
 			"advice", l.advice(r))
 		return nil

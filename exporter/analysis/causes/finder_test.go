@@ -58,7 +58,7 @@ func startEngine(t testing.TB, bots *badmodel.Bots, url string) (Config, nats.Je
 	t.Helper()
 	in := input.Events{
 		Config: config.Defaults(), NATS: jetstream.Config{URLs: []string{url}},
-		Stream: jetstream.Options{Stream: streamSettings.Name, Subjects: streamSettings.Subjects, Foreign: bots.OwnJSON},
+		Stream: jetstream.Options{Stream: streamSettings.Name, Subjects: streamSettings.Subjects, MappingIsConfigured: bots.OwnJSON},
 	}
 	nc, err := jetstream.Connect(t.Context(), in.NATS)
 	require.NoError(t, err)

@@ -109,7 +109,7 @@ func (p *Page) HTML(w io.Writer, status engine.Status, kpis []metric.Family) err
 	o := p.options
 	data := statusPageData{Status: status, Version: versionString(), Now: time.Now(), DoubleCountFix: mistakes.DoubleCountHint,
 		Mistakes: p.watcher.Findings(), HasReport: o.HasReport, Dashboards: p.dashboards}
-	data.AllRejectedFix = engine.AllRejectedRemedy(status.HasMapping)
+	data.AllRejectedFix = engine.AllRejectedRemedy(status.MappingIsInEffect)
 	data.Receiver = o.Receiver
 	data.SendCommand = o.SendCommand
 	data.TypePrefix = cmp.Or(o.TypePrefix, event.DefaultTypePrefix)
