@@ -33,7 +33,7 @@ pipeline:
               let skill = $payload.value.skill_id.or("")
               root = this.without($payload.key).assign($payload.value)
               root.sender_id = this.conversation_id
-              root.metadata = this.metadata.parse_json().catch({})
+              root.metadata = {"frame_type": "regular"}.assign(this.metadata.parse_json().catch({})) # no skill is a linked flow
               root.event = match $payload.key {
                 "skill_activated" => "flow_started",
                 "skill_completed" => "flow_completed",
@@ -57,7 +57,50 @@ pipeline:
             let name = this.name.or("")
             let flow = this.flow_id.or("")
             let human = @known.human.or("")
+            let new_session = ["session_started", "restart"].contains(this.event)
+
+            # When a widget opens, it sends a hidden payload to make the bot greet the user. The same payload is a click
+            # if the bot has offered it as a button.
+            let greetings = "get_started|start|greet|greeting|hello|welcome"
+            let payload = this.text.re_replace_all("(?s)[ {].*", "").catch("")
+            let buttons = @known.buttons.or([])
+            meta opens = $payload.re_match("^/(" + $greetings + ")$") && !$buttons.contains($payload)
+            let offered = this.data.string().re_find_all_submatch("\"(/(?:" + $greetings + "))[\" {]").map_each(found -> found.index(1))
+
+            # A chat keeps its last topic, so small talk or a request for a human agent would hide the real subject.
+            let opening = "^(" + $greetings + "|chitchat|small_talk)(_flow)?$"
+            let closing = "^(thanks|thank_you|goodbye|(.*_)?hand(off|over))(_flow)?$"
+            let has_subject = !$flow.has_prefix("pattern_") && !$flow.re_match($opening)
+            # A subflow would hide it too. Rasa also names a parent if the user interrupts a flow, so prefer the frame type.
+            let parent = this.metadata.parent_flow_id.or("").string()
+            let subflow = match {
+              this.metadata.frame_type == "link" => true,
+              $parent.re_match($opening) => false, # the user chose this flow from a menu
+              this.metadata.frame_type != null => this.metadata.frame_type == "call",
+              _ => $parent != "" || @known.completed.or(false),
+            }
+            let replaces = $subflow && @known.started.or(false)
+            meta topic = if $has_subject && !$flow.re_match($closing) && !$replaces { $flow } else { "" }
+
             meta chat = {
+              # The greeting payloads that the bot has offered as buttons.
+              "buttons": match {
+                $new_session => [],
+                this.event == "bot" => $buttons.concat($offered).unique(),
+                _ => $buttons,
+              },
+              # True if a flow has started in this session, other than a greeting or a pattern.
+              "started": match {
+                $new_session => false,
+                this.event == "flow_started" && $has_subject => true,
+                _ => @known.started,
+              },
+              # True if such a flow has completed since the user's last message. A linked flow starts at that point.
+              "completed": match {
+                this.event == "user" => false,
+                this.event == "flow_completed" && $has_subject => true,
+                _ => @known.completed,
+              },
               "channel": this.input_channel.not_empty() | @known.channel | "web",
               # Before Rasa 3.16, and in phone calls, only user messages identify the user.
               "user": [this.user_id, this.metadata.user_id, this.metadata.user_phone, @known.user, this.sender_id].filter(id -> id != null && id != "").index(0) | null,
@@ -76,7 +119,7 @@ pipeline:
               # The time at which the unanswered survey was first shown. Rasa repeats its question after any other reply.
               "survey": match {
                 this.event == "bot" && this.metadata.utter_action.or("") == "utter_ask_csat_score" => @known.survey | this.timestamp,
-                ["session_started", "restart"].contains(this.event) || (this.event == "flow_started" && $flow == "pattern_customer_satisfaction") => null,
+                $new_session || (this.event == "flow_started" && $flow == "pattern_customer_satisfaction") => null,
                 this.event == "slot" && $name == "csat_score" && this.value != null => null,
                 _ => @known.survey,
               },
@@ -103,11 +146,9 @@ pipeline:
               let flow = this.flow_id.or("")
               let reply = this.metadata.utter_action.or("")
               let agent = {"id": $flow, "kind": "workflow"}
-              # A chat keeps its last topic, so small talk or a request for a human agent would hide the real subject.
-              let topic = if !$flow.re_match("^(greet(ing)?|hello|welcome|thanks|thank_you|goodbye|chitchat|small_talk|(.*_)?hand(off|over))$") { $flow } else { null }
               let score = if this.value == "satisfied" { 5 } else if this.value == "unsatisfied" { 1 } else { this.value.number().catch(null) }
               let events = match {
-                this.event == "user" && $text == "/session_start" => [{"kind": "chat.started"}],
+                this.event == "user" && ($text == "/session_start" || @opens) => [{"kind": "chat.started"}],
                 # Do not count these as user messages. Other events report the end of a call and CSAT ratings, and the
                 # user did not write silence timeouts or reminders.
                 this.event == "user" && $text.re_match("^(/session_end$|/restart$|/silence_timeout$|/SetSlots\\(csat_score=|EXTERNAL: )") => [],
@@ -124,7 +165,7 @@ pipeline:
                 this.event == "bot" => [{"kind": "message.bot"}],
                 this.event == "slot" && this.name == "csat_score" && !@chat.repeats && $score != null => [{"kind": "csat.submitted", "data": {"score": $score}}],
                 $flow.has_prefix("pattern_") => [],
-                this.event == "flow_started" => [{"kind": "agent.triggered", "data": {"agent": $agent, "topic": $topic}}],
+                this.event == "flow_started" => [{"kind": "agent.triggered", "data": {"agent": $agent, "topic": @topic.not_empty() | null}}],
                 this.event == "flow_completed" => [{"kind": "agent.finished", "data": {"agent": $agent, "result": "success"}}],
                 this.event == "flow_cancelled" => [{"kind": "agent.finished", "data": {"agent": $agent, "result": "dropped"}}],
                 this.event == "tool_executed" => [{"kind": "tool.called", "data": {"tool": this.name, "error": if this.is_error == true { "_OTHER" }}}],
