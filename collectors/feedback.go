@@ -123,7 +123,7 @@ func rated(r ...any) Count {
 }
 
 var feedbackTable = breakdown("Chats by feedback", ChatsByRatings.Description, Dimension{"Feedback", ChatsFeedback.Label("mix")}).
-	listedColumn("Chats", ChatsByRatings).withShare().shownAs(LabelOrder)
+	listedColumn("Chats", ChatsByRatings).withShare().shownAs(LabelOrder).downloads("feedback=")
 
 func newFeedback(d deps) *Module {
 	reviewable := metric.NewCounterVec(ReviewableResponses, d.pairs)

@@ -18,6 +18,7 @@ type Breakdown struct {
 	Layout      Layout
 	Share       Share
 	Splits      []Split
+	Download    string // the query that downloads the chats of a row, up to the row's name; empty if there is no download
 }
 
 // Split divides a KPI among the rows of a [Breakdown], so that a report can name the row in which the KPI changed.
@@ -134,6 +135,8 @@ func (b Breakdown) withShare() Breakdown { b.Share = Share{Heading: "Share"}; re
 func (b Breakdown) withShareOf(s Share) Breakdown { b.Share = s; return b }
 
 func (b Breakdown) remark(text string) Breakdown { b.Remark = text; return b }
+
+func (b Breakdown) downloads(query string) Breakdown { b.Download = query; return b }
 
 func (b Breakdown) shownAs(l Layout) Breakdown { b.Layout = l; return b }
 

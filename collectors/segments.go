@@ -77,6 +77,7 @@ var segmentTable = breakdown("Segments",
 	column("CSAT score", segmentScore).
 	column("Votes", countOf(All(SegmentCSATVotes))).
 	optionalColumn("Cost", KPI{Unit: UnitMoney, Numerator: All(SegmentCost), GroupBy: []metric.Label{Currency}}).
+	downloads("segment=").
 	splitsOutcomes(segmentContainment, segmentRate(session.Escalated), segmentAbandonment).
 	splits(AverageCSAT.Name, segmentScore).
 	shownAs(WorstFirst)

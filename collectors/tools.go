@@ -52,6 +52,7 @@ var toolTable = breakdown("Tools", "", Dimension{"Tool", Tool}).
 	column("Errors", countOf(Failed(ToolCalls))).
 	column("Error rate", ToolErrorRate).
 	column("Average duration", Mean("", "", UnitSeconds, All(ToolDuration))).
+	downloads("chats=active&tool="). // A call counts when it happens, and not when its chat closes.
 	splits(ToolErrorRate.Name, ToolErrorRate)
 
 func newTools(d deps) *Module {

@@ -33,6 +33,7 @@ var topicTable = breakdown("Topic outcomes",
 	column("Escalated", countOf(escalatedWithTopic)).
 	column("Abandoned", countOf(abandonedWithTopic)).
 	column("Containment rate", topicRate(containedWithTopic)).
+	downloads("topic=").
 	splitsOutcomes(topicRate(containedWithTopic), topicRate(escalatedWithTopic), topicRate(abandonedWithTopic)).
 	remark("The containment rate includes resolved and transferred chats. Unengaged chats count only in the column \"Chats\".")
 

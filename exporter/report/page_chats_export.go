@@ -39,13 +39,6 @@ func (f ChatFilter) Matches(c *session.Chat) bool {
 // FormatChatsExcel is the format of the page's downloads of chats. Unlike plain CSV, it keeps Excel from converting numeric IDs.
 const FormatChatsExcel = "chats-excel"
 
-// chatParameters has the start of the query that selects the chats of a row, for each table that leads to chats. The titles are
-// spelled out, so that this package compiles without their modules.
-var chatParameters = map[string]string{
-	"Chats by feedback": "feedback=", "Chat outcomes": "outcome=", "Topic outcomes": "topic=", "Segments": "segment=",
-	"Tools": "chats=active&tool=", // A call counts when it happens, and not when its chat closes.
-}
-
 // chatsExport returns the note on how to export the chats of a feedback type, or nil if the section needs none.
 func (b *pageBuilder) chatsExport(kpis [][]Row) *htmlpage.ChatsExport {
 	if !b.DownloadsSince.IsZero() || rowsOfKPI(kpis, "Negative feedback") == nil {
@@ -98,18 +91,17 @@ func (r *Report) chatsURL(request htmlpage.Controls) string {
 }
 
 // linkToChats links each row of a table to the download of its chats, if the table leads to chats.
-func (b *pageBuilder) linkToChats(view *htmlpage.Table, items []string) {
-	parameter := chatParameters[view.Title]
-	if parameter == "" || b.controls == nil || !b.hasDownloads() {
+func (b *pageBuilder) linkToChats(view *htmlpage.Table, t *Table) {
+	if t.download == "" || b.controls == nil || !b.hasDownloads() {
 		return
 	}
 	for i := range view.Rows {
 		name := &view.Rows[i].Cells[0]
-		if items[i] == metric.Other {
+		if t.items[i] == metric.Other {
 			view.Note = strings.TrimSpace(view.Note + " Chats beyond the limit on names are counted as " + name.Text +
 				", but downloads have them under their own names.")
 			continue
 		}
-		name.URL = b.chatsURL(b.controls.Request) + "&" + parameter + url.QueryEscape(items[i])
+		name.URL = b.chatsURL(b.controls.Request) + "&" + t.download + url.QueryEscape(t.items[i])
 	}
 }

@@ -15,10 +15,10 @@ func TestPageSaysWhyDownloadsCanDifferFromATable(t *testing.T) {
 	r := &Report{DownloadsSince: start, IsFromPrometheus: true}
 	r.Period.From, r.Period.To = start, start.AddDate(0, 0, 1)
 	b := pageBuilder{Report: r, controls: &htmlpage.Form{}}
-	table := htmlpage.Table{Title: "Segments", Rows: []htmlpage.Row{
+	table := htmlpage.Table{Rows: []htmlpage.Row{
 		{Cells: []htmlpage.Cell{{Text: "a&b"}}}, {Cells: []htmlpage.Cell{{Text: "(other)"}}},
 	}}
-	b.linkToChats(&table, []string{"a&b", metric.Other})
+	b.linkToChats(&table, &Table{download: "segment=", items: []string{"a&b", metric.Other}})
 
 	assert.Equal(t, "report?format=chats-excel&from=2026-03-02T00%3A00%3A00Z&to=2026-03-03T00%3A00%3A00Z&segment=a%26b",
 		table.Rows[0].Cells[0].URL)

@@ -88,7 +88,7 @@ func (b *pageBuilder) section(module string, kpis [][]Row) htmlpage.Section {
 		}
 		t.Note = strings.TrimSpace(t.Remark + " " + t.Note)
 		view := b.table(t, len(t.Columns))
-		b.linkToChats(&view, t.items)
+		b.linkToChats(&view, &t)
 		if module == "Topics" { // A phone shows only the first columns, and CSV and JSON must keep the declared order.
 			view.StartWith("Containment rate")
 		}

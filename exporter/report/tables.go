@@ -33,6 +33,7 @@ type Table struct {
 	hasShortNames bool           // the names in the first column are already truncated
 	changes       []columnChange // shown only on the page
 	items         []string       // the label values of each row, encoded by joinLabels; nil unless the table shows a breakdown
+	download      string         // see collectors.Breakdown.Download
 	rowIDs        []string       // the element ID of each row; nil unless "What got worse" can link to the rows
 }
 
@@ -205,7 +206,7 @@ func (g *grid) heatmap() *[7][24]float64 {
 }
 
 func (g *grid) table(module string) Table {
-	t := Table{Module: module, Title: g.Title, Note: g.Description, Remark: g.Remark, allRows: len(g.rows)}
+	t := Table{Module: module, Title: g.Title, Note: g.Description, Remark: g.Remark, allRows: len(g.rows), download: g.Download}
 	t.WorstFirst = isWorstFirst(*g.Breakdown)
 	if t.WorstFirst {
 		g.sortWorstFirst()
