@@ -16,8 +16,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 )
 
-const cpuSeconds = "process_cpu_seconds_total"
-
 // serverWithTenBots starts a Prometheus server that has eight days of samples.
 func serverWithTenBots(b *testing.B) promServer {
 	b.Helper()
@@ -28,8 +26,16 @@ func serverWithTenBots(b *testing.B) promServer {
 	}
 	data := b.TempDir()
 	tenBots.writeScrapes(b, data)
-	noCompaction := []string{"--storage.tsdb.max-block-duration=2h"} // compaction would add to the CPU time
+	// A compaction would add to the CPU time, and make later queries cheaper. The blocks overlap, so limiting their size is not enough.
+	noCompaction := []string{"--storage.tsdb.max-block-duration=2h", "--no-storage.tsdb.allow-overlapping-compaction"}
 	return promServer{promserver.Start(b, promserver.Options{Program: program, DataDir: data, Flags: noCompaction})}
+}
+
+// cpuSeconds returns the CPU time that the server has used. It fails the benchmark if that includes a compaction.
+func cpuSeconds(b *testing.B, server promServer) float64 {
+	b.Helper()
+	require.Zero(b, server.Value("prometheus_tsdb_compactions_total"), "Prometheus has compacted the data")
+	return server.Value("process_cpu_seconds_total")
 }
 
 // BenchmarkDashboardWeek measures the CPU time that Prometheus spends on all panels of a dashboard, for a week of ten bots.
@@ -41,13 +47,13 @@ func BenchmarkDashboardWeek(b *testing.B) {
 	require.NoError(b, err)
 	for _, d := range all {
 		b.Run(d.UID, func(b *testing.B) {
-			before := server.Value(cpuSeconds)
+			before := cpuSeconds(b, server)
 			for b.Loop() {
 				panels, empty, err := c.dashboard(b.Context(), d)
 				require.NoError(b, err)
 				b.ReportMetric(float64(panels-len(empty)), "panels-with-data")
 			}
-			b.ReportMetric((server.Value(cpuSeconds)-before)/float64(b.N), "cpu-s/op")
+			b.ReportMetric((cpuSeconds(b, server)-before)/float64(b.N), "cpu-s/op")
 		})
 	}
 }
@@ -61,7 +67,7 @@ func BenchmarkRules(b *testing.B) {
 	for name, pattern := range map[string]string{"required": "bot-[^r]*.yml", "optional": "bot-recorded.yml"} {
 		groups := shippedRuleGroups(b, pattern)
 		b.Run(name, func(b *testing.B) {
-			before := server.Value(cpuSeconds)
+			before := cpuSeconds(b, server)
 			recorded := map[string]int{}
 			for b.Loop() {
 				for _, group := range groups {
@@ -80,7 +86,7 @@ func BenchmarkRules(b *testing.B) {
 				series += n
 			}
 			b.ReportMetric(float64(series), "series")
-			b.ReportMetric((server.Value(cpuSeconds)-before)/float64(b.N*minutes), "cpu-s/minute")
+			b.ReportMetric((cpuSeconds(b, server)-before)/float64(b.N*minutes), "cpu-s/minute")
 		})
 	}
 }
