@@ -212,7 +212,7 @@ func (b *board) healthEvents() {
 	overflow := collectors.LabelOverflow
 	b.collapsedRow("Events")
 	b.line(8,
-		b.bars("Skipped and adjusted events", "Duplicate events, test events and messages that the mapping ignores are skipped. An event "+
+		b.bars("Skipped and adjusted events", "Duplicates and ignored events, such as test events, are missing from the KPIs. An event "+
 			"is \"clamped\" if its timestamp is too far in the past or the future. The exporter counts a clamped event at the time when NATS "+
 			"stored it.").
 			series("duplicates", b.perStep(countAll(collectors.EventsDuplicate)), color(neutral)).

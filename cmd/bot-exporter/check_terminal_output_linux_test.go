@@ -39,7 +39,7 @@ func TestCheckAbbreviatesFindingsOnATerminal(t *testing.T) {
 	shown, _ := io.ReadAll(screen) // Linux reports the end of the output as EIO.
 	require.Equal(t, 1, <-code)
 	require.Len(t, lines(string(shown)), 3+3+2, string(shown))
-	require.Contains(t, lines(string(shown)), "17 similar lines not shown: hint: id and source are the same as in line …, so this event is a duplicate and is ignored if it arrives within dedup.window")
+	require.Contains(t, lines(string(shown)), "17 similar lines not shown: hint: id and source are the same as in line …, so this event is a duplicate and is skipped if it arrives within dedup.window")
 }
 
 func TestCheckErasesTheProgressBarBeforeEachLine(t *testing.T) {

@@ -7,9 +7,9 @@ var (
 	StorageUsed = gauge("bot_exporter_embedded_storage_used_bytes",
 		"Total size of the streams on the embedded NATS server.")
 	StorageLimit = gauge("bot_exporter_embedded_storage_limit_bytes",
-		"Total size of the streams at which the embedded NATS server rejects new events. It depends on the free disk space.")
+		"Total size of the streams at which the embedded NATS server refuses new events. It depends on the free disk space.")
 	StorageRatio = gauge("bot_exporter_embedded_storage_usage_ratio",
-		"Fraction of the embedded NATS server's storage that is in use. At 1, the server rejects new events. A stream whose own "+
+		"Fraction of the embedded NATS server's storage that is in use. At 1, the server refuses new events. A stream whose own "+
 			"size limit fits into the storage is left out, because it discards old events instead.")
 )
 

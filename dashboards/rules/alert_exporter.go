@@ -297,10 +297,10 @@ func receiverDown(sel selection, s Recent) {
 		Suffix: "storage", Settings: s, Labels: map[string]string{"state": "low_storage"},
 		Expr: sel.last(self.StorageRatio).Where(">", self.StorageWarningRatio),
 		Summary: "Exporter " + instanceText + ": the embedded NATS server has used {{ $value | humanizePercentage }} of its " +
-			"storage, and rejects new events when it is full.",
+			"storage, and refuses new events when it is full.",
 		Description: "To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. " +
 			"To keep all events, free or add disk space and restart the exporter.",
-		Meaning:   "The embedded NATS server is running out of storage, and rejects new events when it is full.",
+		Meaning:   "The embedded NATS server is running out of storage, and refuses new events when it is full.",
 		Threshold: "the embedded NATS server has used more than " + formatPercent(self.StorageWarningRatio) + " of its storage",
 	})
 }

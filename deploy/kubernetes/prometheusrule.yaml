@@ -1356,7 +1356,7 @@ spec:
             summary: >-
               Exporter {{ $labels.instance }} of
               {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the embedded NATS server has used
-              {{ $value | printf "%.2g" | humanizePercentage }} of its storage, and rejects new events when it is full.
+              {{ $value | printf "%.2g" | humanizePercentage }} of its storage, and refuses new events when it is full.
             description: >-
               To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space
               and restart the exporter.

@@ -110,6 +110,6 @@ func (m *merger) adviseOnClocks() []stream.Advice {
 		direction = "ahead of"
 	}
 	reason := fmt.Sprintf("its server's clock is %s %s the clock of stream %s, so events are counted in the wrong order and can be "+
-		"ignored; synchronize the clocks", skew.Round(time.Second), direction, other.opts.Stream)
+		"ignored or rejected; synchronize the clocks", skew.Round(time.Second), direction, other.opts.Stream)
 	return []stream.Advice{{Stream: wrong.opts.Stream, Setting: self.AdviceClock, Reason: reason}}
 }

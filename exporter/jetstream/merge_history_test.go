@@ -63,7 +63,7 @@ func TestHistoryStartsWhereAllStreamsAreComplete(t *testing.T) {
 
 func TestWrongClockIsNamed(t *testing.T) {
 	t.Parallel()
-	const remedy = ", so events are counted in the wrong order and can be ignored; synchronize the clocks"
+	const remedy = ", so events are counted in the wrong order and can be ignored or rejected; synchronize the clocks"
 	for name, c := range map[string]struct {
 		seconds       []time.Duration
 		wrong, reason string

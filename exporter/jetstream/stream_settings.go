@@ -256,7 +256,7 @@ func Advise(c *jetstream.StreamConfig, maxEvent int) ([]stream.Advice, error) {
 			"sync_interval: always on a single server and declare it with nats stream edit %s --metadata=sync_interval=always", c.Name)
 	advise(c.PersistMode == jetstream.AsyncPersistMode, "persist_mode",
 		"the NATS server acknowledges messages before they are on disk, regardless of sync_interval; use the default persist mode")
-	advise(c.Discard != jetstream.DiscardOld, "discard", "when the stream is full, it rejects new messages instead of deleting the "+
+	advise(c.Discard != jetstream.DiscardOld, "discard", "when the stream is full, it refuses new messages instead of deleting the "+
 		"oldest; set discard to old")
 	advise(c.MaxAge > 0 && c.MaxAge < DefaultMaxAge, "max_age",
 		"the stream deletes messages after %s, so events are lost if the exporter is down for longer than that", c.MaxAge)

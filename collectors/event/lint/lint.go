@@ -94,7 +94,7 @@ func (x *Linter) Message(location string, header map[string][]string, payload []
 			"so only one of the two events is counted within dedup.window; give each event a unique id", previous.location), Strict: true})
 	case ok:
 		hints = append(hints, Finding{Field: "id", Text: fmt.Sprintf("and source are the same as in %s, so this event is a duplicate "+
-			"and is ignored if it arrives within dedup.window", previous.location), Strict: true})
+			"and is skipped if it arrives within dedup.window", previous.location), Strict: true})
 	}
 	return e, hints
 }

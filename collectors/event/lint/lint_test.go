@@ -149,7 +149,7 @@ func TestRepeatedIDGetsHint(t *testing.T) {
 	require.Empty(t, findings)
 	_, findings = x.Message("line 9", nil, payload)
 	require.Len(t, findings, 1)
-	require.Equal(t, "hint: id and source are the same as in line 3, so this event is a duplicate and is ignored if it arrives within dedup.window", findings[0].String())
+	require.Equal(t, "hint: id and source are the same as in line 3, so this event is a duplicate and is skipped if it arrives within dedup.window", findings[0].String())
 	_, findings = x.Message("line 10", nil, []byte(eventPrefix+`csat.offered","data":{"bot":"b","channel":"web","chat":"c"}}`))
 	require.Len(t, findings, 1)
 	require.Contains(t, findings[0].String(), "the same as in line 3, but the type or time differs, so only one of the two events is counted")

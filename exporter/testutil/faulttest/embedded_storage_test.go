@@ -91,7 +91,7 @@ func (s *smallServer) followRemedy(stop os.Signal) {
 	s.t.Helper()
 	s.Until("events are rejected", func() bool { return !s.send() })
 	page := s.awaitPage("not_stored")
-	require.Contains(s.t, page, "out of storage and rejects new events")
+	require.Contains(s.t, page, "out of storage and refuses new events")
 	require.NotContains(s.t, page, "Ready.")
 	require.EqualValues(s.t, 1, s.Value(self.StorageRatio.Name))
 	require.Regexp(s.t, suggestedFlag, s.Find(regexp.MustCompile(`(out of storage and rejects events.*)`)))

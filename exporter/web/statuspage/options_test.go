@@ -39,7 +39,7 @@ func TestStatusPageShowsItsOptions(t *testing.T) {
 	messages := []stream.Message{{Seq: 1, Time: 1e18, Data: e.AppendJSON(nil, "")}}
 	for events, texts := range [][]string{
 		{"<code>http://localhost:5000</code>", "<code>send it</code>", "Look out.", "Two spans wait.", "To make room, tidy up."},
-		{"<code>acme.", "Users (last 7d)", "It holds 1 GB, and rejects new events at 2 GB."},
+		{"<code>acme.", "Users (last 7d)", "It holds 1 GB, and refuses new events at 2 GB."},
 	} {
 		page := run(t, o, messages[:events]...).page()
 		for _, text := range texts {

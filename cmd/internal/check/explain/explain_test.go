@@ -84,7 +84,7 @@ func TestEventsOfChatAreExplained(t *testing.T) {
 		{time.Second, event.Event{Kind: event.MessageOperator}, "message.operator: no user message was awaiting a response; first response came 1m1s after the handover request"},
 		{0, event.Event{Kind: event.HandoverAccepted}, "handover.accepted: human agent took over, but no handover request was pending"},
 		{0, event.Event{Kind: event.Custom, Key: "sale"}, "custom: custom event sale counted"},
-		{0, event.Event{Kind: event.Custom, Key: "sale", ID: "1"}, "custom: ignored as a duplicate"},
+		{0, event.Event{Kind: event.Custom, Key: "sale", ID: "1"}, "custom: skipped as a duplicate"},
 		{0, event.Event{Kind: event.Custom, Key: "sale", Env: "test"}, "custom: ignored because data.env is test"},
 		{0, event.Event{Kind: event.ChatEnded, Resolved: true}, "chat.ended: chat closed; outcome: escalated, duration: 1m4s, user messages: 1"},
 		{0, event.Event{Kind: event.CSATSubmitted, Score: 4}, "csat.submitted: chat has already ended; CSAT rating 4; unknown user (data.user is absent)"},
@@ -179,7 +179,7 @@ func TestIntegrationMistakesAreDetected(t *testing.T) {
 		"the event time is too far from the time of storage in 18 of 18": func(i int) []event.Event {
 			return []event.Event{{Kind: event.MessageUser, User: user(i), Time: 1, HasTime: true}, {Kind: event.MessageBot, Time: 1, HasTime: true}}
 		},
-		"8 of 18 events were ignored as duplicates": func(i int) []event.Event {
+		"8 of 18 events were skipped as duplicates": func(i int) []event.Event {
 			return []event.Event{{Kind: event.MessageUser, User: user(i)}, {Kind: event.MessageBot, ID: "the same"}}
 		},
 		"all events were ignored because data.env is test": func(i int) []event.Event {

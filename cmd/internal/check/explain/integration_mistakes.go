@@ -115,7 +115,7 @@ var checks = []func(*channelStats) string{
 	},
 	func(s *channelStats) string {
 		return warnIf(s.duplicates > maxCoincidences && s.duplicates*10 > s.events,
-			"%d of %d events were ignored as duplicates; give each event a unique id", s.duplicates, s.duplicates+s.events)
+			"%d of %d events were skipped as duplicates; give each event a unique id", s.duplicates, s.duplicates+s.events)
 	},
 	func(s *channelStats) string {
 		return warnIf(s.events == 0 && s.ignored > 0, "all events were ignored because data.env is test; omit data.env in production")

@@ -52,8 +52,8 @@ func TestWarningsStartAtTheirThresholds(t *testing.T) {
 		{func(p *channelStats) { p.minDelay = time.Minute - 1 }, func(p *channelStats) { p.minDelay = time.Minute }, "every event arrived at least 1m0s late"},
 		{func(p *channelStats) { p.future = 10 }, func(p *channelStats) { p.future, p.minDelay = 11, -2*time.Second }, "event times are up to 2s in the future"},
 		{func(p *channelStats) {}, func(p *channelStats) { p.timed = 99 }, "no time attribute in 1 of 100 events"},
-		{func(p *channelStats) { p.duplicates = 10 }, func(p *channelStats) { p.duplicates = 11 }, "11 of 111 events were ignored as duplicates"},
-		{func(p *channelStats) { p.duplicates, p.events, p.timed = 3, 1, 1 }, func(p *channelStats) { p.duplicates, p.events, p.timed = 4, 1, 1 }, "4 of 5 events were ignored as duplicates"},
+		{func(p *channelStats) { p.duplicates = 10 }, func(p *channelStats) { p.duplicates = 11 }, "11 of 111 events were skipped as duplicates"},
+		{func(p *channelStats) { p.duplicates, p.events, p.timed = 3, 1, 1 }, func(p *channelStats) { p.duplicates, p.events, p.timed = 4, 1, 1 }, "4 of 5 events were skipped as duplicates"},
 		{func(p *channelStats) { p.ignored = 50 }, func(p *channelStats) { p.ignored, p.events, p.timed = 1, 0, 0 }, "all events were ignored because data.env is test"},
 	} {
 		t.Run(c.warning, func(t *testing.T) {

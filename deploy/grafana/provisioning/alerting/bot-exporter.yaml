@@ -3504,7 +3504,7 @@ groups:
           summary: >-
             Exporter {{ .Labels.instance }} of
             {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: the embedded NATS server has used
-            {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of its storage, and rejects new events when it is full.
+            {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of its storage, and refuses new events when it is full.
           description: >-
             To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space
             and restart the exporter.
