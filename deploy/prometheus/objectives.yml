@@ -1,6 +1,6 @@
 # Example objectives for all channels of one bot. Prometheus does not load this file by default.
 # Copy it, and change the bot and the numbers. To write unit tests for your copy, adapt objectives_test.yml.
-# The queries of other KPIs are in deploy/docs/reference/kpis.md.
+# The queries of most other KPIs are in deploy/docs/reference/kpis.md.
 groups:
   - name: shop.objectives
     rules:

@@ -11,6 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
@@ -45,6 +46,12 @@ func TestKPIQueryListIsCurrent(t *testing.T) {
 	kpis = append(kpis, collectors.NewUserRate, collectors.MessagesPerUserPerDay, collectors.ChatsWithoutRecontact,
 		collectors.NegativeShare, collectors.Reviewable, collectors.RatedShare, collectors.SurveysShown, collectors.RejectedEvents,
 		collectors.AverageEventDelay)
+	// These KPIs exist only as columns of tables.
+	escalated := collectors.All(collectors.ChatsOutcome).Is("outcome", session.Escalated)
+	kpis = append(kpis,
+		collectors.Ratio("Escalation rate", "", escalated, collectors.Containment.Denominator),
+		collectors.Number("Input tokens", "", collectors.All(collectors.LLMInputTokens)),
+		collectors.Number("Output tokens", "", collectors.All(collectors.LLMOutputTokens)))
 
 	var queries []string
 	for _, k := range kpis {
