@@ -19,8 +19,8 @@ var (
 // KPIs of users.
 var (
 	UniqueUsers = Number("Unique users",
-		"Number of different users who interacted with the bot. The same person on another device or browser is counted as "+
-			"another user.",
+		"Number of different users who interacted with the bot. The same person with another bot, or on another channel, device or "+
+			"browser, is counted as another user.",
 		All(UsersActive)).primary()
 	UsersByDevice  = UniqueUsers.groupBy("Unique users by device", Device)
 	UsersByBrowser = UniqueUsers.groupBy("Unique users by browser", Browser)

@@ -11,7 +11,7 @@ func usersModule() module {
 	return module{
 		uid: "bot-users", title: "Users", fill: usersBoard,
 		description: "Shows how many unique users interacted with your bots, by device and browser. A person who switches to another " +
-			"device or browser is counted as another user.",
+			"bot, channel, device or browser is counted as another user.",
 		headlines: func(b *board) headlines {
 			users := b.kpi(collectors.UniqueUsers).noValue(noUser)
 			*users.Title = "Users" + userWindowSuffix // the KPI's name would hide the window in such a narrow panel
