@@ -53,7 +53,8 @@ func exporterAlerts() []alertSpec {
 			Summary: "Prometheus cannot scrape any exporter{{ if index $labels \"job\" }} of job " +
 				"{{ index $labels \"job\" }}{{ end }}: KPIs are missing, and KPI alerts cannot fire.",
 			Description: "Prometheus is getting no metrics from any exporter. They may be down, restarting repeatedly or unreachable.",
-			Meaning:     "Prometheus cannot scrape any exporter of a job, so KPIs are missing and KPI alerts cannot fire.",
+			Meaning: "Prometheus cannot scrape any exporter of a job. The condition becomes true after about 7 minutes without a scrape, " +
+				"so with for: 5m the alert fires after about 12 minutes.",
 			Threshold: "none of a job's exporters could be scraped for most of the last 10m. Only jobs that had an exporter " +
 				"in the last {lookback} are checked. The alert also fires if Prometheus scraped no exporter at all in " +
 				"the last {lookback}",

@@ -32,11 +32,12 @@ func kpiAlerts() []alertSpec {
 		alert("BotHandoverRateAboveLastWeek", LastWeek{
 			Common: Common{Severity: warning, For: 30 * minute}, Window: 6 * hour, Factor: 1.5, Points: 0.05, MinCount: 200,
 		}, shareAlert{
-			kpi:     collectors.ChatsHandoverRate,
-			rate:    "chat handover rate",
-			wholes:  "chats",
-			parts:   "included a request for a human agent",
-			meaning: "Users ask for a human agent in a much higher percentage of chats than in the previous week.",
+			kpi:    collectors.ChatsHandoverRate,
+			rate:   "chat handover rate",
+			wholes: "chats",
+			parts:  "included a request for a human agent",
+			meaning: "Users ask for a human agent in a much higher percentage of chats than in the previous week. This rule applies only " +
+				"if you change its settings, or if the sensitivity of BotHandoverRateHigh is off.",
 		}.aboveLastWeek).namedAs("BotHandoverRateHigh"),
 		alert("BotHandoverFell", ShareDrop{
 			Common: Common{Severity: warning, For: 15 * minute}, Window: 2 * hour, Factor: 0.33, MinCount: 20,

@@ -129,7 +129,7 @@ func addRareRejections(sel selection, a *Alert, s Share) {
 	// Their rejection rate is 100%. In VictoriaMetrics, sgn would also give a result if the comparisons have none.
 	a.Expr = a.Expr.Or(total.Where(">=", defaults.MinCount).Compare(">", strays).Func("clamp_max", 1))
 	a.comment = "The last part finds rare messages of unknown type, and leaves out bursts."
-	a.Threshold += ". Messages of unknown type can also be spread over " + period.String()
+	a.Threshold += ". Rare messages of unknown type are counted over " + period.String()
 	// Without an event type, the texts cannot tell which period has fired.
 	const ifKind = `{{ if index $labels "kind" }}`
 	last := " the last " + a.period.words()

@@ -105,7 +105,7 @@ type LastWeek struct {
 type SegmentRise struct {
 	Common   `yaml:",inline"`
 	Adaptive `yaml:",inline"`
-	Windows  []Duration `yaml:"windows" doc:"Time windows to compare with the previous week. Longer windows cover the segments with fewer chats."`
+	Windows  []Duration `yaml:"windows" doc:"Time windows to compare with the previous week. Longer windows cover the segments with fewer chats. This setting and the next ones apply only if you change any of them, or if sensitivity is off."`
 	Margin   float64    `yaml:"margin" most:"1" doc:"Tolerated rise in the square root of a rate. With 0.15, a rate of 10% may rise to 22%."`
 	MinCount float64    `yaml:"min_count" doc:"Minimum number of affected chats. A higher value raises the threshold for small samples."`
 }
@@ -114,8 +114,8 @@ type SegmentRise struct {
 // week.
 type ShareDrop struct {
 	Common   `yaml:",inline"`
-	Window   Duration `yaml:"window" doc:"Time window to evaluate."`
-	Factor   float64  `yaml:"factor" most:"1" lenient:"true" doc:"Threshold, as a fraction of yesterday's and last week's rates. Applies only if you set a value here."`
+	Window   Duration `yaml:"window" doc:"Time window to evaluate. If you change window, factor or min_count, the alert compares with yesterday and last week instead of the usual value."`
+	Factor   float64  `yaml:"factor" most:"1" lenient:"true" doc:"Threshold, as a fraction of yesterday's and last week's rates. Applies only if you set a value here. If you only set 0.33, it applies to the usual value too."`
 	MinCount float64  `yaml:"min_count" doc:"Minimum number of chats with a handover request, both yesterday and expected today."`
 	Chosen   bool     `yaml:"-" names:"factor"`
 }
@@ -170,7 +170,7 @@ type Score struct {
 type ScoreDrop struct {
 	Common   `yaml:",inline"`
 	Adaptive `yaml:",inline"`
-	Window   Duration `yaml:"window" doc:"Time window to compare with the previous window."`
+	Window   Duration `yaml:"window" doc:"Time window to compare with the previous window. This setting and the next ones apply only if you change any of them, or if sensitivity is off."`
 	Before   int      `yaml:"before" deprecated:"0.2.0" doc:"The alert always compares with the previous window."`
 	Points   float64  `yaml:"points" most:"4" lenient:"true" doc:"Threshold for the drop between the windows, in points on the scale from 1 to 5."`
 	MinCount float64  `yaml:"min_count" doc:"Minimum number of CSAT ratings in each of the two periods."`
@@ -190,7 +190,7 @@ type ResponseDrop struct {
 type GradeChange struct {
 	Common   `yaml:",inline"`
 	Adaptive `yaml:",inline"`
-	Window   Duration `yaml:"window" doc:"Time window to evaluate."`
+	Window   Duration `yaml:"window" doc:"Time window to evaluate. This setting and the next ones apply only if you change any of them, or if sensitivity is off."`
 	Before   Duration `yaml:"before" doc:"Length of the previous period, which the window is compared with."`
 	Points   float64  `yaml:"points" most:"1" doc:"Threshold for the change in the average score, from 0 to 1."`
 	MinCount float64  `yaml:"min_count" doc:"Minimum number of scores in each of the two periods."`

@@ -30,7 +30,7 @@ rules:
       above: 0.3 # Threshold for the rate, from 0 to 1 (0.3 means 30%).
       min_count: 50 # Minimum sample size in the window, such as the number of chats or calls.
       sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
-    # Users ask for a human agent in a much higher percentage of chats than in the previous week.
+    # Users ask for a human agent in a much higher percentage of chats than in the previous week. This rule applies only if you change its settings, or if the sensitivity of BotHandoverRateHigh is off.
     BotHandoverRateAboveLastWeek:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -44,8 +44,8 @@ rules:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
       for: 15m # How long the condition must be true before the alert fires.
-      window: 2h # Time window to evaluate.
-      factor: 0.33 # Threshold, as a fraction of yesterday's and last week's rates. Applies only if you set a value here.
+      window: 2h # Time window to evaluate. If you change window, factor or min_count, the alert compares with yesterday and last week instead of the usual value.
+      factor: 0.33 # Threshold, as a fraction of yesterday's and last week's rates. Applies only if you set a value here. If you only set 0.33, it applies to the usual value too.
       min_count: 20 # Minimum number of chats with a handover request, both yesterday and expected today.
     # Users wait a long time before a human agent accepts their handover request.
     BotHandoverWaitLong:
@@ -114,7 +114,7 @@ rules:
       severity: warning # One of critical, warning or info.
       for: 15m # How long the condition must be true before the alert fires.
       sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
-      windows: [1h, 12h, 3d] # Time windows to compare with the previous week. Longer windows cover the segments with fewer chats.
+      windows: [1h, 12h, 3d] # Time windows to compare with the previous week. Longer windows cover the segments with fewer chats. This setting and the next ones apply only if you change any of them, or if sensitivity is off.
       margin: 0.15 # Tolerated rise in the square root of a rate. With 0.15, a rate of 10% may rise to 22%.
       min_count: 9 # Minimum number of affected chats. A higher value raises the threshold for small samples.
     # A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).
@@ -140,7 +140,7 @@ rules:
       severity: warning # One of critical, warning or info.
       for: 1h # How long the condition must be true before the alert fires.
       sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
-      window: 7d # Time window to compare with the previous window.
+      window: 7d # Time window to compare with the previous window. This setting and the next ones apply only if you change any of them, or if sensitivity is off.
       before: 2 # Deprecated since 0.2.0 and has no effect. The alert always compares with the previous window.
       points: 0.4 # Threshold for the drop between the windows, in points on the scale from 1 to 5.
       min_count: 200 # Minimum number of CSAT ratings in each of the two periods.
@@ -213,7 +213,7 @@ rules:
       severity: warning # One of critical, warning or info.
       for: 1h # How long the condition must be true before the alert fires.
       sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
-      window: 1d # Time window to evaluate.
+      window: 1d # Time window to evaluate. This setting and the next ones apply only if you change any of them, or if sensitivity is off.
       before: 7d # Length of the previous period, which the window is compared with.
       points: 0.1 # Threshold for the change in the average score, from 0 to 1.
       min_count: 50 # Minimum number of scores in each of the two periods.
@@ -271,7 +271,7 @@ rules:
       for: 0s # How long the condition must be true before the alert fires.
       window: 1d # Time window to evaluate.
       above: 0 # Threshold for the count in the window.
-    # Prometheus cannot scrape any exporter of a job, so KPIs are missing and KPI alerts cannot fire.
+    # Prometheus cannot scrape any exporter of a job. The condition becomes true after about 7 minutes without a scrape, so with for: 5m the alert fires after about 12 minutes.
     BotExporterDown:
       disabled: false # Set to true to turn the alert off.
       severity: critical # One of critical, warning or info.
