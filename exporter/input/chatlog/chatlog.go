@@ -36,6 +36,10 @@ func Read(ctx context.Context, in io.Reader, o Options) (*Log, error) {
 	if err != nil {
 		return nil, err
 	}
+	r, err = r.ChooseRecords(o.responsesAreChats)
+	if err != nil {
+		return nil, err
+	}
 	l, r, err := chooseLayout(r, o)
 	if err != nil {
 		return nil, err

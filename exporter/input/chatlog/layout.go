@@ -18,6 +18,7 @@ type layout struct {
 	hasHeader  bool
 	semicolons bool // the separator of locales that have a decimal comma
 	nested     bool
+	responses  bool // the chats are API responses, which would also be accepted without their own keys
 	hasReplies bool // the sample has replies that are nested in messages
 
 	// of holds the columns of each meaning. The text, question, answer and intent can be spread over several columns.
@@ -46,6 +47,7 @@ type layout struct {
 func newLayout(r *rows.Reader, sample []rows.Row, o Options) (*layout, error) {
 	l := &layout{sample: sample, hasHeader: r.HasHeader(), nested: r.Nested(), givenRoles: map[string]role{}}
 	l.hasReplies = slices.ContainsFunc(sample, func(row rows.Row) bool { return row.IsReply })
+	l.responses = r.HasResponses()
 	l.semicolons = r.Separator() == ';'
 	for i, name := range r.Columns() {
 		l.columns = append(l.columns, newColumn(i, name, l.nested, sample))

@@ -134,7 +134,7 @@ func (l *layout) useUnambiguous(m meaning, candidates []*column, sample []rows.R
 		return nil
 	}
 	other := candidates[i]
-	if l.tolerant {
+	if l.tolerant || l.responses && c.outer {
 		l.warnAboutTie(m, other)
 		return nil
 	}

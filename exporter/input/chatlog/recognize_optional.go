@@ -42,11 +42,14 @@ func (l *layout) findOptional(candidates []*column) {
 	l.findKinds(candidates)
 }
 
+// isBoolWord reports whether a value is true or false, and cannot be a numeric ID.
+func isBoolWord(v string) bool { return isBool(v) && !isNumber(v) }
+
 // suits reports whether the sampled values of c fit an optional meaning.
 func (l *layout) suits(m meaning, c *column) bool {
 	switch m {
 	case colBot, colChannel:
-		return hasPlainIDs(c) && !c.mostly(func(v string) bool { return isBool(v) && !isNumber(v) })
+		return hasPlainIDs(c) && !c.mostly(isBoolWord)
 	case colSegment:
 		return l.suitsSegment(c)
 	case colFallback, colPrivate:

@@ -3,6 +3,7 @@ package chatlog
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -15,6 +16,8 @@ const (
 	maxSampleRows  = 5000
 	maxSampleBytes = 16 << 20
 )
+
+var errNoRows = errors.New("the table has no usable rows")
 
 // readSample returns the first rows of a table.
 func readSample(r *rows.Reader) ([]rows.Row, error) {
@@ -34,7 +37,7 @@ func readSample(r *rows.Reader) ([]rows.Row, error) {
 		sample = append(sample, row)
 	}
 	if len(sample) == 0 {
-		return nil, errors.New("the table has no usable rows" + describeSkipped(r.Skipped()))
+		return nil, fmt.Errorf("%w%s", errNoRows, describeSkipped(r.Skipped()))
 	}
 	return sample, nil
 }

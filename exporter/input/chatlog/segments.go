@@ -13,8 +13,7 @@ func (l *layout) suitsSegment(c *column) bool {
 	if genericSegmentNames.has(c) && (c.mostly(isNumber) || c.mostly(looksLikeSentence)) {
 		return false
 	}
-	isFlag := func(v string) bool { return isBool(v) && !isNumber(v) }
-	return !c.mostly(lint.IsEmailAddress) && !c.mostly(isFlag) && !l.variesWithinChats(c)
+	return !c.mostly(lint.IsEmailAddress) && !c.mostly(isBoolWord) && !l.variesWithinChats(c)
 }
 
 // variesWithinChats reports whether most of the sampled chats with several values in c have different values.

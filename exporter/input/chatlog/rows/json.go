@@ -29,7 +29,7 @@ type jsonReader struct {
 	err    error
 }
 
-func newJSONReader(t *table, sample []byte, in io.Reader) (*jsonReader, error) {
+func newJSONReader(t *table, sample []byte, in io.Reader, asChats bool) (*jsonReader, error) {
 	j := &jsonReader{table: t, index: map[string]int{}}
 	rest := &repairer{in: in}
 	rest.repair(sample)
@@ -37,7 +37,7 @@ func newJSONReader(t *table, sample []byte, in io.Reader) (*jsonReader, error) {
 	j.stream.skipped = t.skipped
 	j.stream.decoder = jsontext.NewDecoder(&j.stream.input, lenient...)
 	t.hasHeader = true
-	err := j.detect(sample)
+	err := j.detect(sample, asChats)
 	return j, err
 }
 

@@ -2,6 +2,7 @@ package rows
 
 import (
 	"bytes"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -77,8 +78,10 @@ func (j *jsonReader) startChat(chat int32) {
 
 // addEnclosing adds the members of n, and of the objects between n and its descendant list, as columns of the chat.
 func (j *jsonReader) addEnclosing(n, list int32) {
-	for n != list {
+	var envelopes []span // come last, so that the status of a response does not hide the status of its chat
+	for n >= 0 && n != list {
 		next := j.childToward(n, list)
+		start := len(j.spans)
 		if j.kind(n) == '{' {
 			j.path = append(j.path[:0], chatPrefix...)
 			if j.find(n).confidence == notMessages {
@@ -86,11 +89,14 @@ func (j *jsonReader) addEnclosing(n, list int32) {
 			}
 			j.addMembers(n, next, false)
 		}
-		if next < 0 {
-			return
+		isEnvelope := next >= 0 && next != list && j.keyTraits(next).has(listKey|answerKey)
+		if isEnvelope && !j.traitsOf(n).has(ownIDKey|chatIDKey) {
+			envelopes = slices.Concat(j.spans[start:], envelopes)
+			j.spans = j.spans[:start]
 		}
 		n = next
 	}
+	j.spans = append(j.spans, envelopes...)
 }
 
 // addOuter adds the first scalar members of the objects that contain a chat, such as the ID of its user.

@@ -24,7 +24,7 @@ func startsWithJSON(text []byte) bool {
 }
 
 // detect finds the records in the sample, and decides whether they are rows or chats.
-func (j *jsonReader) detect(sample []byte) error {
+func (j *jsonReader) detect(sample []byte, asChats bool) error {
 	intact, isLines := intactLines(sample)
 	roots := j.parseRoots(intact)
 	j.format = "JSON lines"
@@ -40,6 +40,11 @@ func (j *jsonReader) detect(sample []byte) error {
 		list = c.list // a large export is streamed even if it has an ID of its own
 	case !c.chats && len(roots) > 1 && j.traitsOf(roots[0]).has(timeKey):
 		list = -1 // lines with their own times are records, whatever lists they contain
+	case !c.chats && list > roots[0] && list == c.list:
+		j.responses = j.stream.input.in
+		if asChats {
+			list = -1
+		}
 	}
 	if list >= 0 || len(roots) == 1 || bytes.IndexByte(j.raw(roots[0]), '\n') >= 0 {
 		j.format = "JSON"

@@ -228,6 +228,10 @@ func (s *shapes) search(n int32) (best content) {
 			best = c
 		}
 	}
+	// An object without a time is not a row, so its "response" is not an answer.
+	if response := s.member(n, "response"); best.confidence == notMessages && response >= 0 && !s.traitsOf(n).has(timeKey) {
+		best = s.find(response)
+	}
 	if best.confidence == notMessages || best.chats {
 		return best
 	}

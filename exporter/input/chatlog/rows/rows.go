@@ -71,11 +71,15 @@ type table struct {
 	nested    bool
 	skipped   map[string]int
 	starts    func() []int // see Reader.FileStarts
+	responses io.Reader    // the whole input, if its top-level objects each wrap a list of messages
 }
 
 // NewReader detects the layout of in, which must already be decompressed and converted from UTF-16. Text that is not valid UTF-8 is
 // read as Windows-1252.
-func NewReader(in io.Reader) (*Reader, error) {
+func NewReader(in io.Reader) (*Reader, error) { return newReader(in, false) }
+
+// newReader is like NewReader. If asChats is set, each top-level JSON object is a chat.
+func newReader(in io.Reader, asChats bool) (*Reader, error) {
 	sample, err := io.ReadAll(io.LimitReader(in, sampleBytes))
 	if err != nil {
 		return nil, err
@@ -90,7 +94,7 @@ func NewReader(in io.Reader) (*Reader, error) {
 	}
 	r := &Reader{table: table{skipped: map[string]int{}}}
 	if startsWithJSON(sample) {
-		j, err := newJSONReader(&r.table, sample, in)
+		j, err := newJSONReader(&r.table, sample, in, asChats)
 		r.next = j.next
 		r.starts = func() []int { return j.stream.listLines }
 		return r, err
@@ -135,6 +139,9 @@ func (r *Reader) FileStarts() []int { return r.starts() }
 // Nested reports whether the rows are messages nested in chats. If so, the keys of the enclosing objects are columns with the prefix
 // "chat.", and the column "chat.#" is the number of the chat in the file.
 func (r *Reader) Nested() bool { return r.nested }
+
+// HasResponses reports whether the input consists of API responses for which ChooseRecords makes a choice.
+func (r *Reader) HasResponses() bool { return r.responses != nil }
 
 func tooLargeError(what string, line int) error {
 	return fmt.Errorf("line %d: the %s is larger than the limit of %d MiB", line, what, MaxRowBytes>>20)

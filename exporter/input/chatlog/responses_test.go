@@ -1,0 +1,131 @@
+package chatlog
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/input/chatlog/rows"
+)
+
+// exchange returns a question and its answer as JSON objects. Both start with the given members.
+func exchange(members string, second int) string {
+	const format = `{%s"role":"user","time":%d,"text":"q"},{%[1]s"role":"bot","time":%[3]d,"text":"a"}`
+	return fmt.Sprintf(format, members, 1740823200+second, 1740823201+second)
+}
+
+func TestAnObjectWithAnIDAndMessagesIsAChatAtAnyDepth(t *testing.T) {
+	wrappers := []string{
+		`%s`, `{"status":"success","data":%s}`, `{"response":%s}`, `{"ok":true,"result":{"data":%s},"request_id":"r"}`,
+		`{"a":{"b":{"payload":{"data":%s}}}}`,
+	}
+	for _, wrapper := range wrappers {
+		for _, list := range strings.Fields("items entries results transcripts messages data") {
+			for _, id := range strings.Fields("id conversation_id ucid ticketId") {
+				for _, layout := range []string{`{ID,FIELDS,LIST}`, `{LIST,FIELDS,ID}`, `{ID,"body":{FIELDS,LIST}}`} {
+					response := func(n int, fields string) string {
+						return fmt.Sprintf(wrapper, strings.NewReplacer("ID", fmt.Sprintf(`%q:"%d"`, id, n), "FIELDS", fields,
+							"LIST", fmt.Sprintf(`%q:[%s]`, list, exchange("", 2*n))).Replace(layout))
+					}
+					first := response(1, `"user_id":"u","status":"escalated","csat":5`)
+					second := response(2, `"user_id":"v","status":"closed","csat":3`)
+					const wantFirst = "1: user(u)@0 bot@1 handover@1 csat(5/5)@1\n"
+					const wantBoth = wantFirst + "2: user(v)@0 bot@1 csat(3/5)@1\n"
+					for text, want := range map[string]string{first: wantFirst, first + "\n" + second: wantBoth, "[" + first + "," + second + "]": wantBoth} {
+						log := readText(t, text)
+						require.Equal(t, want, transcript(eventsOf(t, log)), text)
+						require.Empty(t, log.Summary.Warnings, text)
+					}
+				}
+			}
+		}
+	}
+}
+
+func TestPagesOfMessagesAreNotChats(t *testing.T) {
+	for _, test := range []struct {
+		key   string
+		flags []string
+		want  string
+	}{
+		{"conversation_id", nil, "a: user(a)@0 bot@1 user(a)@4 bot@5\nb: user(b)@0 bot@1\n"},
+		{"ticket_id", nil, "a: user(a)@0 bot@1 user(a)@4 bot@5\nb: user(b)@0 bot@1\n"},
+		{"email", nil, "a: user(a)@0 bot@1 user(a)@4 bot@5\nb: user(b)@0 bot@1\n"},
+		{"ref", []string{"column chat=ref"}, "a: user(a)@0 bot@1 user(a)@4 bot@5\nb: user(b)@0 bot@1\n"},
+		{"ref", []string{"column chat=1"}, "a: user(a)@0 bot@1 user(a)@4 bot@5\nb: user(b)@0 bot@1\n"},
+		{"ref", []string{"column chat="}, "visit:1: user(visit:1)@0 bot@1 user(visit:1)@2 bot@3 user(visit:1)@4 bot@5\n"},
+	} {
+		for _, id := range strings.Fields("id uuid request_id page_id account_id export_id user_id shard_id") {
+			t.Run(fmt.Sprint(test.key, test.flags, id), func(t *testing.T) {
+				a := fmt.Sprintf(`%q:"a",`, test.key)
+				b := fmt.Sprintf(`%q:"b",`, test.key)
+				page := `{"data":{"` + id + `":"%d","items":[%s]}}`
+				text := fmt.Sprintf(page, 1, exchange(a, 0)+","+exchange(b, 2)) + fmt.Sprintf(page, 2, exchange(a, 4))
+				require.Equal(t, test.want, transcript(eventsOf(t, readText(t, text, test.flags...))))
+			})
+		}
+	}
+}
+
+func TestResponsesThatCouldBeChatsOrPages(t *testing.T) {
+	plain := exchange("", 0)
+	for name, test := range map[string]struct {
+		text  string
+		flags []string
+		want  string
+	}{
+		"a chat that continues on the next page": {
+			`{"data":{"id":"c","items":[` + plain + `]}}{"data":{"id":"c","items":[` + exchange("", 2) + `]}}`, nil,
+			"c: user(c)@0 bot@1 user(c)@2 bot@3\n",
+		},
+		"pages without any chat ID": {
+			`{"request_id":"1","items":[` + plain + `]}{"request_id":"2","items":[` + exchange("", 2) + `]}`, nil,
+			"visit:1: user(visit:1)@0 bot@1 user(visit:1)@2 bot@3\n",
+		},
+		"messages that repeat the ID of their chat": {
+			`{"data":{"chat_id":"c","user_id":"u","items":[` + exchange(`"chat_id":"c",`, 0) + `]}}`, nil, "c: user(u)@0 bot@1\n",
+		},
+		"a group chat": {
+			`{"data":{"chat_id":"c","items":[` + exchange(`"user_id":"u",`, 0) + "," + exchange(`"user_id":"v",`, 2) + `]}}`, nil,
+			"c: user(u)@0 bot@1 user(v)@2 bot@3\n",
+		},
+		"a page of chats": {
+			`{"data":{"id":"p","items":[{"id":"a","items":[` + plain + `]},{"id":"b","items":[` + plain + `]}]}}`, nil,
+			"a: user(a)@0 bot@1\nb: user(b)@0 bot@1\n",
+		},
+		"an ID that a flag names": {`{"data":{"ref":"c","items":[` + plain + `]}}`, []string{"column chat=ref"}, "c: user(c)@0 bot@1\n"},
+		"a flag that names a key of a wrapped message": {
+			`{"data":{"id":"c","items":[{"node":` + strings.ReplaceAll(plain, "},{", `}},{"node":{`) + `}]}}`, []string{"column role=node.role"},
+			"visit:1: user(visit:1)@0 bot@1\n",
+		},
+		"two IDs that could be the user": {
+			`{"data":{"id":"a","user_id":"u","customer_id":"x","items":[` + plain + `]}}` +
+				`{"data":{"id":"b","user_id":"v","customer_id":"x","items":[` + plain + `]}}`, nil,
+			"a: user(u)@0 bot@1\nb: user(v)@0 bot@1\n",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			require.Equal(t, test.want, transcript(eventsOf(t, readText(t, test.text, test.flags...))))
+		})
+	}
+}
+
+func TestAPageWithUnknownChatIDsIsRefused(t *testing.T) {
+	text := `{"data":{"id":"p","items":[` + exchange(`"ref":"a",`, 0) + "," + exchange(`"ref":"b",`, 2) + `]}}`
+	_, err := Read(t.Context(), strings.NewReader(text), Options{})
+	require.ErrorContains(t, err, "cannot tell which messages belong to the same chat")
+}
+
+func TestALargeResponseIsAChatUnlessItMustBeStreamed(t *testing.T) {
+	const exchangeBytes = 1 << 19
+	padded := exchange(`"x":"`+strings.Repeat("x", exchangeBytes/2)+`",`, 0)
+	for size, wantUser := range map[int]string{3 << 20: "u", rows.MaxRowBytes: "visit:1"} {
+		n := size / exchangeBytes
+		text := `{"data":{"items":[` + strings.Repeat(padded+",", n) + padded + `],"id":"c","user_id":"u"}}`
+		events := eventsOf(t, readText(t, text))
+		require.Len(t, events, 2*(n+1))
+		require.Equal(t, wantUser, events[0].User)
+	}
+}
