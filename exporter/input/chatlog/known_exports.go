@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/exporter/input/chatlog/exports"
+	"github.com/bot-exporter/bot-exporter/exporter/input/chatlog/rows"
 )
 
 // findExport recognizes a known export by its columns, and chooses the columns that its rules name and the flags do not.
@@ -24,7 +25,7 @@ func (l *layout) findExport() error {
 	}
 	for m := range numMeanings {
 		name, ok := l.export.Columns[m.String()]
-		if !ok || l.given[m] {
+		if !ok || l.given[m] || l.exportLacks(m) {
 			continue
 		}
 		if err := l.assign(m, name); err != nil {
@@ -32,6 +33,28 @@ func (l *layout) findExport() error {
 		}
 	}
 	return nil
+}
+
+// exportLacks reports whether a known export has keys that only resemble the optional meaning m.
+func (l *layout) exportLacks(m meaning) bool {
+	name, ok := l.export.Columns[m.String()]
+	return ok && name == "" && optionalNames[m] != nil
+}
+
+// isDiagnosticID reports whether c is a nested ID that only resembles the meaning m in a known export, and that no message has.
+func (l *layout) isDiagnosticID(m meaning, c *column) bool {
+	isNestedID := !c.outer && len(c.keys) > 1 && strings.HasSuffix(c.keys[0], "id")
+	if !l.exportLacks(m) || !isNestedID {
+		return false
+	}
+	for name, kinds := range l.export.Messages {
+		kind := l.lookUp(name)
+		inMessage := func(row rows.Row) bool { return c.cell(row) != "" && slices.Contains(kinds, roleKey(kind.cell(row))) }
+		if slices.ContainsFunc(l.sample, inMessage) {
+			return false
+		}
+	}
+	return true
 }
 
 // hasOwnAuthors reports whether the flags or the general rules tell who wrote each message.

@@ -20,9 +20,10 @@ func (l *layout) findOptional(candidates []*column) {
 				}
 			}
 		case l.open(m):
+			eligible := slices.DeleteFunc(slices.Clone(candidates), func(c *column) bool { return names.has(c) && l.isDiagnosticID(m, c) })
 			l.use(m, cmp.Or(
-				first(names.best(candidates, func(c *column) bool { return c.filled() && l.suits(m, c) })),
-				first(names.best(candidates, func(c *column) bool { return !c.filled() && !c.outer && m != colKind && !outcomeNames.has(c) }))))
+				first(names.best(eligible, func(c *column) bool { return c.filled() && l.suits(m, c) })),
+				first(names.best(eligible, func(c *column) bool { return !c.filled() && !c.outer && m != colKind && !outcomeNames.has(c) }))))
 		}
 	}
 	for _, c := range candidates {

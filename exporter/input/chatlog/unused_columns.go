@@ -80,7 +80,8 @@ func (s *scanner) warnAboutUnusedOutcomes(messages []rows.Row) {
 				c.isFlagNamed("escalat", "handover", "handoff", "takeover", "takenover", "transferred", "needshuman", "tohuman")
 		})
 	}
-	if !s.given[colFallback] && !s.given[colIntent] && !s.filled[colFallback] && !s.filled[colIntent] {
+	isSettled := func(m meaning) bool { return s.given[m] || s.filled[m] || s.exportLacks(m) }
+	if !isSettled(colFallback) && !isSettled(colIntent) {
 		suggest(colIntent, "fallbacks", func(c *column) bool { return c.hasLabel(isFallbackIntent) && !hasWord(c.name, "model", "provider") })
 		suggest(colFallback, "fallbacks", func(c *column) bool {
 			// A flag that only traces have describes a step of the bot rather than its answer.

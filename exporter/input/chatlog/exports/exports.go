@@ -10,7 +10,8 @@ type Export struct {
 
 	// HasColumns identifies the export. The next three rules apply only to a table with all of these columns.
 	HasColumns []string
-	// Columns acts like the flag --column.
+	// Columns acts like the flag --column. For the fallback and the segment, an empty name only says that the product's own keys do not
+	// have that meaning, because users also add such columns to an export.
 	Columns map[string]string
 	// Messages lists, for a column, the only values that messages have in it.
 	Messages map[string][]string
@@ -76,6 +77,7 @@ var Known = []Export{
 	{
 		Name:       "Copilot Studio",
 		HasColumns: []string{"type", "from.role", "valueType"},
+		Columns:    map[string]string{"fallback": "", "segment": ""},
 		Messages:   map[string][]string{"type": {"message"}},
 		Roles:      []Roles{{Column: "fromrole", Has: []string{"0", "1"}, Values: map[string]string{"0": "bot", "1": "user"}}},
 	},
