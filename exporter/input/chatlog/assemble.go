@@ -142,6 +142,9 @@ func (a *assembler) assemble(rows []entry) error {
 		chats = splitChats(a.messages, timeouts)
 	}
 	a.stats.addReturnVisits(chats)
+	if err := a.stats.visits.add(chats, anonymous); err != nil {
+		return err
+	}
 	if repeatsScore(a.messages, len(chats)) {
 		chats = [][]entry{a.messages}
 	}

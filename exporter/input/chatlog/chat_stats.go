@@ -18,6 +18,8 @@ type chatStats struct {
 	escalatedChats int // those with a human agent or a handover
 	botOnlyChats   int
 
+	visits userVisits
+
 	returnVisits       int // chats without a human agent that follow a marked chat with the same ID
 	markedReturnVisits int // those that are marked as a handover too
 

@@ -16,6 +16,7 @@ const (
 	maxBotMessagesPerTurn  = 3
 	minSurplusMessages     = 5 // a few consecutive messages say nothing about a small table
 	minReturnVisits        = 5
+	minChatsWithoutReturn  = 100
 
 	maxBotOnlyChatsPerUnanswered = 2 // above this ratio, the chats in which only the bot wrote are no sign of a mistake
 
@@ -53,7 +54,9 @@ func checkResult(c *converter, stats *chatStats) error {
 		r.checkTurns()
 		r.checkKinds()
 	}
-	r.checkUsers()
+	if err := r.checkUsers(); err != nil {
+		return err
+	}
 	r.checkUnusedRows()
 	return nil
 }
@@ -183,13 +186,30 @@ func (r resultCheck) checkKinds() {
 	}
 }
 
-// checkUsers warns if the column that was recognized as the user identifies hardly any user.
-func (r resultCheck) checkUsers() {
-	isRecognized := r.filled[colUser] && !r.given[colUser]
-	if isRecognized && r.chats > 1 && exceeds(r.anonymousChats, r.chats, maxAnonymousShare) {
-		r.warn("In %d of %d chats, column %s names no user, so each of these chats counts as a new user. "+
-			"To choose another column or confirm this one, add --column user=NAME.", r.anonymousChats, r.chats, display(r.column(colUser).name))
+// checkUsers warns if the column that was recognized as the user identifies hardly any user, or appears to identify the chat.
+func (r resultCheck) checkUsers() error {
+	if !r.filled[colUser] || r.given[colUser] {
+		return nil
 	}
+	c := r.column(colUser)
+	remedy := "Add --column user=NAME if another column identifies the user, or " + columnFlag(colUser, c) + " to confirm this column."
+	if r.chats > 1 && exceeds(r.anonymousChats, r.chats, maxAnonymousShare) {
+		r.warn("In %d of %d chats, column %s names no user, so each of these chats counts as a new user. %s",
+			r.anonymousChats, r.chats, display(c.name), remedy)
+		return nil
+	}
+	anyReturns, err := r.visits.anyReturns()
+	if err != nil || anyReturns || r.visits.chats < minChatsWithoutReturn {
+		return err
+	}
+	withoutUsers := "--column user="
+	if !r.filled[colChat] {
+		withoutUsers = columnFlag(colChat, c) + " " + withoutUsers // nothing else groups the messages
+	}
+	r.warn("No user in column %s has a second chat among %d chats, so every chat counts as a new user. "+
+		"If the column identifies the chat rather than the person, add %s to leave out the KPIs about users. %s",
+		display(c.name), r.visits.chats, withoutUsers, remedy)
+	return nil
 }
 
 // remedyFor says how to recover the rows that were skipped for the most frequent reason.

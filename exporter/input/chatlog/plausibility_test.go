@@ -35,10 +35,12 @@ func firstSentences(warnings []string) string {
 
 var suggestion = regexp.MustCompile(`( --(column|role) \w+=(\w+(\.\w+)*)?)+`)
 
+var placeholder = regexp.MustCompile(`\b(NAME|VALUE|ROLE)\b`)
+
 // suggestedFlags returns the alternatives that a warning suggests, except for those with a placeholder.
 func suggestedFlags(warning string) (alternatives [][]string) {
 	for _, flags := range suggestion.FindAllString(warning, -1) {
-		if flags == strings.ToLower(flags) {
+		if !placeholder.MatchString(flags) {
 			alternatives = append(alternatives, strings.Split(flags, " --")[1:])
 		}
 	}
