@@ -59,10 +59,11 @@ func mayIdentifyList(c *column) bool {
 // mixesChats reports whether a list has the messages of several chats. The layout of the pages is nil if they were refused.
 func (l *layout) mixesChats(pages *layout) bool {
 	chat := l.column(colChat)
+	mayBeAPISession := chat.outer && strings.HasPrefix(chat.keys[0], "session")
 	switch {
 	case pages != nil && pages.column(colChat) != nil:
 		return l.variesWithinList(l.lookUp(pages.column(colChat).name))
-	case chatNames.has(chat):
+	case chatNames.has(chat) && !mayBeAPISession:
 		return l.variesWithinList(chat) // a chat that is named as such can have several users
 	case pages != nil:
 		return pages.column(colUser) != nil && l.variesWithinList(l.lookUp(pages.column(colUser).name))

@@ -57,7 +57,7 @@ func TestPagesOfMessagesAreNotChats(t *testing.T) {
 		{"ref", []string{"column chat=1"}, "a: user(a)@0 bot@1 user(a)@4 bot@5\nb: user(b)@0 bot@1\n"},
 		{"ref", []string{"column chat="}, "visit:1: user(visit:1)@0 bot@1 user(visit:1)@2 bot@3 user(visit:1)@4 bot@5\n"},
 	} {
-		for _, id := range strings.Fields("id uuid request_id page_id account_id export_id user_id shard_id") {
+		for _, id := range strings.Fields("id uuid request_id page_id account_id export_id user_id session_id shard_id") {
 			t.Run(fmt.Sprint(test.key, test.flags, id), func(t *testing.T) {
 				a := fmt.Sprintf(`%q:"a",`, test.key)
 				b := fmt.Sprintf(`%q:"b",`, test.key)
