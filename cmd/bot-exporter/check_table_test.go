@@ -38,6 +38,16 @@ func TestCheckExplainsTheRowsOfATable(t *testing.T) {
 	require.Subset(t, doc.Effects[0], map[string]any{"line": 2.0, "bot": "bank", "chat": "b"})
 }
 
+func TestAWarningAboutTheUserColumnDoesNotFailAStrictCheck(t *testing.T) {
+	table := "session_id,ContactId,timestamp,role\n"
+	for i := range 400 {
+		table += fmt.Sprintf("c%d,k%[1]d,2026-03-09T10:00:00Z,user\nc%[1]d,,2026-03-09T10:00:02Z,bot\n", i)
+	}
+	code, out, totals := runCommand(t, table, "check", "--strict", "-")
+	require.Equal(t, 0, code, totals)
+	require.Contains(t, out, "hint: No user in column ContactId has a second chat among 400 chats")
+}
+
 func TestCheckFailsIfATableIsRefused(t *testing.T) {
 	table := strings.Replace(checkedTable, "session_id", "zzz", 1)
 	table = strings.ReplaceAll(table, "bot,", "agent,")

@@ -73,23 +73,23 @@ func (c *checker) tableHints(e *event.Event) (hints []lint.Finding) {
 // printMissingColumns names the optional columns that were not recognized, and the results that depend on them.
 func (c *checker) printMissingColumns() {
 	if !c.table.HasUsers {
-		c.printLine("No column was recognized for user IDs, so unique and returning users are unknown. To supply them, add " +
-			"--column=user=NAME.")
+		c.printLine("No column was recognized for user IDs, so unique and returning users are unknown. " +
+			"Add --column=user=NAME if a column has them.")
 	}
 	if !c.table.HasResponseTimes {
-		c.printLine("No response time was recognized for most answers, so response times are unknown. To supply them, add " +
-			"--column=answer_time=NAME or --column=response_time=NAME.")
+		c.printLine("No response time was recognized for most answers, so response times are unknown. " +
+			"Add --column=answer_time=NAME or --column=response_time=NAME if a column has them.")
 	}
 	switch {
 	case c.table.HasFallbacks:
 	case c.hasColumn("fallback") || c.hasColumn("intent"):
 		c.printLine("No fallbacks were recognized in their column, so the fallback rate is unknown.")
 	default:
-		c.printLine("No column was recognized for fallbacks, so the fallback rate is unknown. To supply them, add --column=fallback=NAME.")
+		c.printLine("No column was recognized for fallbacks, so the fallback rate is unknown. Add --column=fallback=NAME if a column has them.")
 	}
 	operatorMarksHandovers := c.table.Roles == nil && c.hasColumn("operator")
 	if !c.hasColumn("handover") && !operatorMarksHandovers {
-		c.printLine("No column was recognized for handovers, so the handover rate is unknown. To supply them, add --column=handover=NAME.")
+		c.printLine("No column was recognized for handovers, so the handover rate is unknown. Add --column=handover=NAME if a column has them.")
 	}
 }
 

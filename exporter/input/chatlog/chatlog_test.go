@@ -117,7 +117,7 @@ func TestUnusableTablesAreRefusedWithoutShowingText(t *testing.T) {
 		{table, "column role=text", "the value in line 2"},
 		{table, "column time=text", "does not contain times"},
 		{table, "column rating=text", "neither thumbs nor scores"},
-		{table, "column response_time=latency", "add --column response_time=latency:ms or --column response_time=latency:s"},
+		{table, "column response_time=latency", "add --column response_time=latency:ms if it has response times in milliseconds, or --column response_time=latency:s"},
 		{table, "column chat=ticket", "the table does not have"},
 		{table, "role user=skip", "no message in the table is from a user"},
 		{table + "c,user,,secret,\n", "role x=skip", "1 of 3 messages have no readable time in column time, the first in line 4"},

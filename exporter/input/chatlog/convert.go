@@ -69,7 +69,7 @@ func newConverter(s *scanner, summary *Summary) (*converter, error) {
 	}
 	if s.filled[colAnswerTime] {
 		if err := s.answerTime.Decide(); err != nil {
-			return nil, s.refuse("cannot read the times in column %s: %v; to ignore the column, add --column answer_time=",
+			return nil, s.refuse("cannot read the times in column %s: %v; add --column answer_time= to ignore the column",
 				display(s.column(colAnswerTime).name), err)
 		}
 	}
@@ -157,7 +157,7 @@ func (c *converter) keepInternalIfNecessary() error {
 	c.keepInternal = true
 	clear(c.skippedKinds[:])
 	c.warn("Every row is hidden or has a kind that is not a message, so these rows are counted anyway. " +
-		"If they are messages, add --column kind= --column hidden=.")
+		"Add --column kind= --column hidden= if they are messages.")
 	return err
 }
 

@@ -101,7 +101,7 @@ func (l *layout) namesOf(m meaning) []string {
 	return slices.DeleteFunc(slices.Clone(l.parents[m]), func(name string) bool { return l.contentColumns(name) == nil })
 }
 
-const personalSegmentsNote = "nearly every user has their own; if it identifies people, add --column segment="
+const personalSegmentsNote = "nearly every user has their own; add --column segment= if it identifies people"
 
 // noteOn says how the column of a meaning was interpreted, and whether it had any effect.
 func noteOn(m meaning, c *converter, a *assembler) (note string, used bool) {
@@ -162,14 +162,14 @@ func noteOn(m meaning, c *converter, a *assembler) (note string, used bool) {
 }
 
 const fallbackRemedy = "To count other values, such as an intent called unknown, export a column that is true for them, " +
-	"and add --column fallback=NAME."
+	"and add --column fallback=NAME to select it."
 
 // expectedValues completes the warning about the unreadable values of a column.
 var expectedValues = map[meaning]string{colFallback: " A fallback column must be true or false. " + fallbackRemedy}
 
 func addWarnings(c *converter, a *assembler) {
-	const withoutIDs = "No column identifies the chat or the user, so %s. If there is such a column, add --column chat=NAME. " +
-		"Otherwise, add --column chat=."
+	const withoutIDs = "No column identifies the chat or the user, so %s. Add --column chat=NAME if there is such a column, " +
+		"or --column chat= to confirm that there is none."
 	switch {
 	case c.given[colChat] && c.column(colChat) == nil: // the user has confirmed that there is no such column
 	case a.lacksIDs:
@@ -186,7 +186,7 @@ func addWarnings(c *converter, a *assembler) {
 	c.warnAboutUnknownHandovers()
 	if c.fallbackMarks > 0 && !c.summary.HasFallbacks {
 		c.warn("A fallback is marked in %s, but no message of the bot follows, so the fallback rate is unknown. "+
-			"To ignore the marks, add --column fallback= --column intent=.", countRows(c.fallbackMarks))
+			"Add --column fallback= --column intent= to ignore the marks.", countRows(c.fallbackMarks))
 	}
 	if intent := c.column(colIntent); intent != nil && c.given[colIntent] && !c.filled[colIntent] && !c.summary.HasFallbacks {
 		c.warn("Column %s marks no fallbacks, because none of its values contains the word fallback. %s", display(intent.name), fallbackRemedy)
@@ -194,7 +194,7 @@ func addWarnings(c *converter, a *assembler) {
 	answers, timedAnswers := a.log.timings.total()
 	if exceeds(a.earlyAnswers, answers, maxLostShare) && timedAnswers > 0 {
 		c.warn("%d of %d answers are dated just before their questions and count as immediate, so the response times are too short. "+
-			"If another column has exact times, add --column time=NAME.", a.earlyAnswers, answers)
+			"Add --column time=NAME if another column has exact times.", a.earlyAnswers, answers)
 	}
 	if c.filled[colOperator] && !c.summary.HasHandovers {
 		c.warnAboutIdleOperatorColumn()

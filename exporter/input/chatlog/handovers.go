@@ -154,7 +154,7 @@ func (s *scanner) warnAboutUnknownHandovers() {
 	case s.namesSenders(c):
 		remedy = "If they are the senders of the messages, add --column handover= " + s.flagsForSenders(c) + ". Otherwise, add"
 	case star == roleUnknown:
-		remedy = ifAgents + "--role '*=operator', and " + skipOthers
+		remedy = ifAgents + "--role '*=operator' and " + skipOthers
 	case star == roleOperator:
 		remedy = ifAgents + skipOthers
 	}
@@ -165,10 +165,10 @@ func (s *scanner) warnAboutUnknownHandovers() {
 // warnAboutIdleOperatorColumn warns that the operator column has turned no row into a message of a human agent.
 func (s *scanner) warnAboutIdleOperatorColumn() {
 	c := s.column(colOperator)
-	remedy := "If it marks handovers, add " + columnFlag(colHandover, c) + " --role '*=operator'."
+	remedy := "Add " + columnFlag(colHandover, c) + " --role '*=operator' if each of its values marks a handover."
 	if s.namesSenders(c) {
-		remedy = "If it names human agents, add --column operator= " + columnFlag(colHandover, c) + ", and --role VALUE=operator for each agent."
+		remedy = "If it names human agents, add --column operator= " + columnFlag(colHandover, c) + " and --role VALUE=operator for each agent."
 	}
 	s.warn("Column %s has no effect, because it has values only in rows that no human agent can have written. %s "+
-		"Otherwise, add --column operator=.", display(c.name), remedy)
+		"Otherwise, add --column operator= to ignore it.", display(c.name), remedy)
 }

@@ -53,7 +53,7 @@ func TestHandoverFlagsWithoutEffectCauseAWarning(t *testing.T) {
 	const (
 		unknown  = " has values that are not known to mark a handover."
 		ifAgents = " If they are human agents or the times of their assignment, add "
-		star     = "--role '*=operator', and "
+		star     = "--role '*=operator' and "
 		byValue  = " --role VALUE=operator for each value that marks a handover."
 		others   = "--role VALUE=skip for each value that stands for the bot or for nobody. Otherwise, add" + byValue
 	)
@@ -64,10 +64,11 @@ func TestHandoverFlagsWithoutEffectCauseAWarning(t *testing.T) {
 		"column handover=text":                  "Column text" + unknown + ifAgents + star + others,
 		"column handover=y":                     "Column y" + unknown + ifAgents + star + others,
 		"column handover=y,role *=user":         "Column y" + unknown + " Add" + byValue,
-		"role TO_DESK=operator": "Column state appears to mark handovers, which are not counted. To count them, add --column handover=state. " +
-			"Otherwise, add --column handover=.",
+		"role TO_DESK=operator": "Column state appears to mark handovers, which are not counted. Add --column handover=state " +
+			"if it marks the chats that were passed to a human agent, or --column handover= if it does not.",
 		"column operator=y": "Column y has no effect, because it has values only in rows that no human agent can have written. " +
-			"If it marks handovers, add --column handover=y --role '*=operator'. Otherwise, add --column operator=.",
+			"Add --column handover=y --role '*=operator' if each of its values marks a handover. " +
+			"Otherwise, add --column operator= to ignore it.",
 		"column handover=y,role *=operator":                  "",
 		"column handover=state,role *=operator,role ok=skip": "",
 	} {

@@ -1,6 +1,7 @@
 package chatlog
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -100,10 +101,18 @@ func (l *layout) hasRoleOrKind(key string) bool {
 func (l *layout) warnAboutKeysOf(expanded *layout) {
 	suggest := func(m meaning, what string, marks func(string) bool) {
 		c := expanded.column(m)
-		if l.open(m) && c != nil && c.publicName() == c.name && slices.ContainsFunc(c.values, marks) {
-			l.warn("The JSON key %s appears to mark %s, but is not used. To use it, add %s. Otherwise, add --column %s=.",
-				display(c.name), what, columnFlag(m, c), m)
+		if !l.open(m) || c == nil || c.publicName() != c.name || !slices.ContainsFunc(c.values, marks) {
+			return
 		}
+		remedy := fmt.Sprintf("Add %s if it marks %s, or %s if it does not.", columnFlag(m, c), markedBy[m], flagFor(m, ""))
+		// Either flag would turn off the columns that were recognized for the same purpose.
+		i := slices.IndexFunc(l.of[colIntent], func(intent *column) bool { return intent.hasLabel(isFallbackIntent) })
+		if m == colFallback && i >= 0 {
+			remedy += " In both cases, add " + columnFlag(colIntent, l.of[colIntent][i]) + " too."
+		} else if m == colKind && l.kinds != nil {
+			remedy = skipRemedy
+		}
+		l.warn("The JSON key %s appears to mark %s, but is not used. %s", display(c.name), what, remedy)
 	}
 	suggest(colKind, "rows that are not messages", func(v string) bool { return parseKind(v) == kindInternal })
 	suggest(colHandover, "handovers", isSet)

@@ -96,7 +96,7 @@ func (l *layout) findKinds(candidates []*column) {
 	for _, c := range candidates {
 		switch {
 		case c == l.column(colKind) || c == l.column(colRole):
-		case !l.given[colKind] && l.hasKinds(c):
+		case !l.given[colKind] && !c.used && l.hasKinds(c):
 			l.addKinds(c, false)
 		case l.hasSkippedValue(c):
 			l.addKinds(c, true)
@@ -121,10 +121,10 @@ func (l *layout) addKinds(c *column, onlyGiven bool) {
 	})
 }
 
-// hasKinds reports whether the name or the values of an unused column show that it tells the kinds of rows apart.
+// hasKinds reports whether the name or the values of a column show that it tells the kinds of rows apart.
 func (l *layout) hasKinds(c *column) bool {
 	switch {
-	case c.used || c.outer:
+	case c.outer:
 		return false
 	case l.export.Messages[c.name] != nil:
 		return true
@@ -181,7 +181,8 @@ func (s *scanner) warnAboutUnusedSkips() {
 	}
 	for _, key := range slices.Sorted(maps.Keys(s.givenRoles)) {
 		if s.givenRoles[key] == roleSkip && !seen[key] {
-			s.warn("No row has the role or kind %s, which --role skips. If a column has this value, add --column kind=NAME.", display(key))
+			s.warn("No row has the role or kind %s, which --role skips. "+
+				"Add --column kind=NAME if the column with this value is the only one that tells the kinds of rows apart.", display(key))
 		}
 	}
 }

@@ -41,8 +41,8 @@ func (l *layout) reconsiderSkippedKinds(o Options) {
 			case e.answers == 0 && (e.questions > 1 || namesButton(value)):
 				c.given[roleKey(value)] = roleUser
 			case e.answers > 1 && !mayBePersonal(value):
-				l.warn("Rows of the kind %s are skipped, although nothing else answers their questions. Add --role %s or --role %s.",
-					display(value), shellWord(value+"=bot"), shellWord(value+"=skip"))
+				l.warn("Rows of the kind %s are skipped, although nothing else answers their questions. "+
+					"Add %s if users saw them as answers, or %s if they did not.", display(value), roleFlag(value, "bot"), roleFlag(value, "skip"))
 			}
 		}
 	}

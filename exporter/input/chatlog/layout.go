@@ -74,6 +74,12 @@ func newLayout(r *rows.Reader, sample []rows.Row, o Options) (*layout, error) {
 			return nil, err
 		}
 	}
+	// A column that an option names for handovers or fallbacks may also tell which rows are messages.
+	for _, c := range slices.Concat(l.of[colHandover], l.of[colIntent]) {
+		if c != l.column(colRole) && !l.given[colKind] && l.hasKinds(c) {
+			c.used = false
+		}
+	}
 	l.findOptional(l.columns)
 	l.reconsiderSkippedKinds(o)
 	l.warnAboutTies(o)

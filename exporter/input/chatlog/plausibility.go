@@ -76,16 +76,17 @@ func (r resultCheck) missingSide() string {
 	return ""
 }
 
-const chatRemedy = "--column chat=NAME, or --column chat= --column user= to separate the chats by pauses"
+const chatRemedy = "--column chat=NAME if another column identifies the chat, " +
+	"or --column chat= --column user= to separate the chats by pauses"
 
 // checkSides warns if most chats lack a side or an answer. These symptoms have common causes, so only the first one is reported.
 func (r resultCheck) checkSides() {
-	remedy := "If the roles are wrong, add --role VALUE=ROLE or --column role=NAME."
+	remedy := "Add --role VALUE=ROLE or --column role=NAME if the roles are wrong."
 	if r.allRoles == nil {
-		remedy = "If the columns are wrong, add --column question=NAME or --column answer=NAME."
+		remedy = "Add --column question=NAME or --column answer=NAME if the columns are wrong."
 	}
 	if r.summary.Skipped[skipInternal] > 0 && r.answeredChats == 0 {
-		remedy += " If skipped rows are messages, add --column kind= --column hidden=."
+		remedy += " Add --column kind= --column hidden= if all skipped rows are messages."
 	}
 	// A wrong chat column separates questions from their answers. Far more chats with only the bot are broadcasts or greetings.
 	all := r.chats
@@ -104,16 +105,17 @@ func (r resultCheck) checkSides() {
 	case allEscalated && r.filled[colOperator]:
 		r.warnAboutEscalations(colOperator)
 	case r.messages[roleBot] == 0:
-		r.warn("No message is from the bot, so every answered chat counts as escalated. If the bot wrote the answers, add --role VALUE=bot.")
+		r.warn("No message is from the bot, so every answered chat counts as escalated. Add --role VALUE=bot if the bot wrote the answers.")
 	case isMost(all-r.answeredChats, all):
-		r.warn("In %d of %d chats, only one side wrote. If another column identifies the chat, add --column chat=NAME. %s",
+		r.warn("In %d of %d chats, only one side wrote. Add --column chat=NAME if another column identifies the chat. %s",
 			all-r.answeredChats, all, remedy)
 	case r.swappedChats >= min(2, r.chats) && 10*r.swappedChats >= r.chats:
 		r.warn("In %d of %d chats, the last answer precedes its question at the same timestamp, so the question counts as unanswered. "+
-			"Export the rows in the order of the conversation, or add --column position=NAME.", r.swappedChats, r.chats)
+			"Export the rows in the order of the conversation, or add --column position=NAME if a column has that order.",
+			r.swappedChats, r.chats)
 	case isMost(r.openEndedChats, r.chats):
 		r.warn("In %d of %d chats, the user's last message has no answer, so these chats count as abandoned. %s "+
-			"If the order is wrong, add --column time=NAME. %s", r.openEndedChats, r.chats, remedy, skipRemedy)
+			"Add --column time=NAME if the order is wrong. %s", r.openEndedChats, r.chats, remedy, skipRemedy)
 	case allEscalated && r.filled[colHandover] && r.given[colHandover]:
 		r.warnAboutEscalations(colHandover)
 	case r.filled[colHandover] && r.returnVisits >= minReturnVisits && exceeds(r.markedReturnVisits, r.returnVisits, maxEscalatedShare):
@@ -124,11 +126,11 @@ func (r resultCheck) checkSides() {
 }
 
 func (r resultCheck) warnAboutEscalations(m meaning) {
-	r.warn("%d of %d chats count as escalated. If a value of column %s stands for the bot or for nobody, add --role VALUE=bot. "+
-		"If the column is wrong, add --column %s=.", r.escalatedChats, r.chats, display(r.column(m).name), m)
+	r.warn("%d of %d chats count as escalated. Add --role VALUE=bot if a value of column %s stands for the bot or for nobody, "+
+		"or --column %s= if the column is wrong.", r.escalatedChats, r.chats, display(r.column(m).name), m)
 }
 
-const skipRemedy = "To exclude a kind of row, add --role VALUE=skip."
+const skipRemedy = "Add --role VALUE=skip to exclude a kind of row."
 
 // checkTurns warns if the sides do not take turns as they do in a conversation.
 func (r resultCheck) checkTurns() {
@@ -144,12 +146,12 @@ func (r resultCheck) checkTurns() {
 			r.messages[roleBot]-r.turns[roleBot], r.messages[roleBot], skipRemedy)
 	}
 	if isMost(r.sharedChats, r.chats) {
-		r.warn("In %d of %d chats, several users wrote. Unless these are group chats, add --column chat=NAME or --column user=NAME.",
+		r.warn("In %d of %d chats, several users wrote. Add --column chat=NAME or --column user=NAME unless these are group chats.",
 			r.sharedChats, r.chats)
 	}
 	if isMost(r.lateBotAnswers, r.botAnswers) {
 		r.warn("%d of %d answers of the bot came at least 30 minutes after the question. The two sides may use different time zones. "+
-			"If another column has the times, add --column time=NAME.", r.lateBotAnswers, r.botAnswers)
+			"Add --column time=NAME if another column has the times.", r.lateBotAnswers, r.botAnswers)
 	}
 }
 
@@ -166,23 +168,26 @@ func (r resultCheck) checkKinds() {
 				if c.mayBeName(v) {
 					value = "VALUE"
 				}
-				flags = append(flags, "--role "+shellWord(value+"=skip"))
+				flags = append(flags, roleFlag(value, "skip"))
 				strays += stats.messages
 			}
 		}
 		if flags != nil {
 			r.warn("Column %s has an unknown kind in %s. Such rows count as messages, but are rarely a question or its answer. "+
-				"To exclude them, add %s. To confirm them, use their role instead of skip.",
+				"Add %s if they are not messages. Otherwise, use their role instead of skip.",
 				display(c.name), countRows(strays), strings.Join(slices.Compact(flags), " "))
 		}
 	}
 	if exceeds(r.withToolCall, r.messages[roleBot], maxDoubtfulShare) && !r.given[colHidden] {
-		r.warn("%d of %d bot messages also have a tool call. If users did not see them, add %s. Otherwise, add --column hidden=.",
-			r.withToolCall, r.messages[roleBot], columnFlag(colHidden, r.toolCalls[0]))
+		remedy := "Add " + columnFlag(colHidden, r.toolCalls[0]) + " if users did not see them, or --column hidden= if they did."
+		if c := r.column(colHidden); c != nil { // either flag would replace this column
+			remedy = "If users did not see them, mark them as hidden in column " + display(c.name) + "."
+		}
+		r.warn("%d of %d bot messages also have a tool call. %s", r.withToolCall, r.messages[roleBot], remedy)
 	}
 	if r.emptyQuestions > 1 && exceeds(r.emptyQuestions, r.messages[roleUser], maxDoubtfulShare) {
-		r.warn("%d of %d user messages have no text or attachment, and may be other events. If another column has the text, "+
-			"add %s. %s", r.emptyQuestions, r.messages[roleUser], r.flagsToAdd(colText), skipRemedy)
+		r.warn("%d of %d user messages have no text or attachment, and may be other events. "+
+			"Add %s if another column has the text. %s", r.emptyQuestions, r.messages[roleUser], r.flagsToAdd(colText), skipRemedy)
 	}
 }
 
@@ -215,17 +220,17 @@ func (r resultCheck) checkUsers() error {
 // remedyFor says how to recover the rows that were skipped for the most frequent reason.
 func (c *converter) remedyFor(lost map[string]int) string {
 	remedies := map[string]string{
-		skipNoRole:    "add --column role=NAME, or --role '=ROLE' to assign a role to the empty cells",
-		skipNoText:    "add " + c.flagsToAdd(colText) + ", or --column text= to count the rows without text",
+		skipNoRole:    "add --column role=NAME if another column names the author, or --role '=ROLE' to assign a role to the empty cells",
+		skipNoText:    "add " + c.flagsToAdd(colText) + " if another column has the text, or --column text= if the empty rows are messages",
 		skipNoChat:    "add " + chatRemedy,
-		skipNoTime:    "add --column time=NAME",
-		skipEmptyPair: "add " + c.flagsToAdd(colQuestion, colAnswer),
+		skipNoTime:    "add --column time=NAME if another column has the times",
+		skipEmptyPair: "add " + c.flagsToAdd(colQuestion, colAnswer) + " if other columns have the text",
 
 		rows.SkipUnreadList: "export the file with one list of chats or rows, and one list of messages in each chat",
 	}
 	if exceeds(c.usedRows, c.rows, maxLostShare) {
 		// Other rows have these values, and would lose them to another column or to a separation by pauses.
-		remedies[skipNoChat] = "add --column chat=NAME"
+		remedies[skipNoChat] = "add --column chat=NAME if another column identifies the chat"
 		for _, reason := range []string{skipNoRole, skipNoChat, skipNoTime} {
 			remedies[reason] += ". If the column was renamed within the log, " + mergeRemedy + " instead"
 		}
@@ -258,7 +263,7 @@ func (r resultCheck) checkUnusedRows() {
 		r.checkRenamedColumns()
 	}
 	if exceeds(r.skippedTexts, r.skippedTexts+r.usedRows, maxSkippedTextShare) {
-		r.warn("%d of %d rows with text are skipped because of their role or kind. If some are messages, add --role VALUE=ROLE.",
+		r.warn("%d of %d rows with text are skipped because of their role or kind. Add --role VALUE=ROLE if some are messages.",
 			r.skippedTexts, r.skippedTexts+r.usedRows)
 	}
 }

@@ -12,7 +12,7 @@ func (l *layout) findAuthors() error {
 	pairGiven := len(l.of[colQuestion])+len(l.of[colAnswer]) > 0
 	if c := l.column(colRole); c != nil {
 		if pairGiven {
-			return l.refuse("a row is either one message or a question with its answer; remove either --column role, " +
+			return l.refuse("a row is either one message or a question with its answer; remove either --column role " +
 				"or --column question and --column answer")
 		}
 		l.roles, _ = l.sampleRoles(c)
@@ -54,20 +54,20 @@ func (l *layout) refuseWithoutAuthors() error {
 	// A column such as "text" can have the messages of both sides.
 	named := questionNames.best(l.columns, func(c *column) bool { return c.filled() && !c.outer && !textNames.has(c) })
 	if question := cmp.Or(l.column(colQuestion), first(named)); question != nil {
-		return l.refuse("found questions in column %s, but no answers; add --column answer=NAME. %s "+
+		return l.refuse("found questions in column %s, but no answers; add --column answer=NAME if a column has them. %s "+
 			"If the column has the answers too, use --column role=NAME instead. %s",
 			display(question.name), remedyWithoutAnswers(question), ifSummary)
 	}
 	if answer := l.column(colAnswer); answer != nil {
-		return l.refuse("found answers in column %s, but no questions; add --column question=NAME. If the log omits the questions, add %s",
-			display(answer.name), columnFlag(colQuestion, answer))
+		return l.refuse("found answers in column %s, but no questions; add --column question=NAME if a column has them, "+
+			"or %s if the log omits the questions", display(answer.name), columnFlag(colQuestion, answer))
 	}
-	return l.refuse("cannot tell who wrote each message; add --column role=NAME, or --column question=NAME --column answer=NAME "+
-		"if each row has a question and its answer. %s", ifSummary)
+	return l.refuse("cannot tell who wrote each message; add --column role=NAME if a column names the author, "+
+		"or --column question=NAME --column answer=NAME if each row has a question and its answer. %s", ifSummary)
 }
 
 func remedyWithoutAnswers(question *column) string {
-	return fmt.Sprintf("If the log omits the answers and the bot answered every row, add %s %s.",
+	return fmt.Sprintf("Add %s %s if the log omits the answers and the bot answered every row.",
 		columnFlag(colQuestion, question), columnFlag(colAnswer, question))
 }
 

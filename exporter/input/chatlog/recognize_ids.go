@@ -106,8 +106,8 @@ func (l *layout) findUser() error {
 		return nil
 	}
 	if l.lacksIDs() && !l.given[colChat] && slices.ContainsFunc(l.columns, l.mayIdentifyChats) {
-		return l.refuse("cannot tell which messages belong to the same chat; add --column chat=NAME or --column user=NAME, " +
-			"or --column chat= to separate the chats by pauses")
+		return l.refuse("cannot tell which messages belong to the same chat; add --column chat=NAME or --column user=NAME " +
+			"if a column has their IDs, or --column chat= to separate the chats by pauses")
 	}
 	return nil
 }

@@ -67,7 +67,7 @@ func TestOnlyAColumnThatIsNamedLikeAnIDMayIdentifyChats(t *testing.T) {
 	const table = "%s,role,time\n7,user,1740823200\n7,bot,1740823201\n"
 	for _, word := range strings.Fields("id uuid ref reference key no nr number ticket case") {
 		_, err := Read(t.Context(), strings.NewReader(fmt.Sprintf(table, "x_"+word)), Options{})
-		assert.EqualError(t, err, "cannot tell which messages belong to the same chat; add --column chat=NAME or --column user=NAME, "+
+		assert.EqualError(t, err, "cannot tell which messages belong to the same chat; add --column chat=NAME or --column user=NAME if a column has their IDs, "+
 			"or --column chat= to separate the chats by pauses\nThe columns are: x_"+word+", role, time")
 	}
 	require.Equal(t, 2, readText(t, fmt.Sprintf(table, "id_x")).Len())
@@ -106,7 +106,7 @@ func TestARoleColumnWithTooManyOrTooLongValuesIsRefused(t *testing.T) {
 	for chat, line := range map[string]int{many: 252, strings.Repeat("x", 200) + " " + strings.Repeat("x", 201): 3} {
 		_, err := Read(t.Context(), strings.NewReader(chatTable("role", chat)), parseFlags(t, []string{"column role=role"}))
 		require.EqualError(t, err, fmt.Sprintf("column role has too many or too long values to say who wrote a message (line %d); "+
-			"add --column role=NAME, or --role '*=user' if the values are the names of users\nThe columns are: chat, time, role", line))
+			"add --column role=NAME if another column does, or --role '*=user' if the values are the names of users\nThe columns are: chat, time, role", line))
 	}
 }
 

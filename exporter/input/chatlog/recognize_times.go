@@ -26,7 +26,7 @@ func (l *layout) findTimes() error {
 	c := l.column(colTime)
 	switch {
 	case c == nil:
-		return l.refuse("cannot find the time of each message; add --column time=NAME, or export the messages with their times")
+		return l.refuse("cannot find the time of each message; add --column time=NAME or export the messages with their times")
 	case !c.mostly(resemblesTime):
 		return l.refuse("column %s does not contain times; add --column time=NAME", display(c.name))
 	case c.outer:
@@ -72,8 +72,8 @@ func (l *layout) findResponseTime() error {
 		return c.mostly(func(v string) bool { _, ok := parseDuration(v, 0); return ok })
 	}
 	remedy := func(c *column) string {
-		flag := func(unit string) string { return "--column " + shellWord("response_time="+c.name+":"+unit) }
-		return fmt.Sprintf("add %s or %s", flag("ms"), flag("s"))
+		return fmt.Sprintf("add %s if it has response times in milliseconds, or %s if they are in seconds",
+			flagFor(colResponseTime, c.name+":ms"), flagFor(colResponseTime, c.name+":s"))
 	}
 	if c := l.column(colResponseTime); c != nil {
 		named, _ := responseTimeUnit(c)

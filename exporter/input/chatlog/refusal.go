@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
 // refuse returns an error that states a problem and lists the columns of the table.
@@ -55,16 +57,21 @@ func display(name string) string {
 // shellWord quotes the value of a suggested flag for a POSIX shell. It replaces control characters, which a terminal would interpret.
 // The flag still works, because names are compared without them.
 func shellWord(s string) string {
-	if isPlain(s) {
-		return s
-	}
-	s = strings.Map(func(r rune) rune {
+	return console.ShellQuote(strings.Map(func(r rune) rune {
 		if unicode.IsPrint(r) {
 			return r
 		}
 		return ' '
-	}, s)
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+	}, s))
+}
+
+// roleFlag returns the flag that assigns a role. As a separate argument, a value with one of these prefixes would be taken for a flag,
+// a file of arguments, or a command in zsh.
+func roleFlag(value, role string) string {
+	if strings.IndexAny(value, "-@=") == 0 {
+		return "--role=" + shellWord(value+"="+role)
+	}
+	return "--role " + shellWord(value+"="+role)
 }
 
 func flagFor(m meaning, name string) string { return "--column " + shellWord(m.String()+"="+name) }

@@ -54,7 +54,7 @@ func (r resultCheck) checkRenamedColumns() {
 		}
 		remedy := mergeRemedy
 		if m.isContent() {
-			remedy = "add " + r.flagsToAdd(m)
+			remedy = "add " + r.flagsToAdd(m) + " with its other name"
 		}
 		r.warn("Column %s has values in only one part of the log, and the other part has unused columns (%s). If it was renamed, %s.",
 			display(r.column(m).name), strings.Join(publicNames(others), ", "), remedy)

@@ -41,7 +41,7 @@ func TestRenamedQuestionIsNoticedAlthoughItsRowsCount(t *testing.T) {
 	for _, chats := range []int{20, 2 * maxSampleRows} {
 		table := renamedLog(chats, []string{`"question": "a", "answer": "b"`}, "question", "x")
 		require.Equal(t, []string{"Column question has values in only one part of the log, and the other part has unused columns (x). " +
-			"If it was renamed, add --column question=question --column question=NAME."}, readText(t, table).Summary.Warnings)
+			"If it was renamed, add --column question=question --column question=NAME with its other name."}, readText(t, table).Summary.Warnings)
 
 		log := readText(t, table, "column question=question", "column question=x")
 		require.Empty(t, log.Summary.Warnings)

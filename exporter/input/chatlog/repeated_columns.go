@@ -47,7 +47,7 @@ func (l *layout) checkRepeatedColumns(o Options) error {
 		}
 		for _, name := range names[:len(names)-1] {
 			if !slices.Contains(l.namesOf(m), name) {
-				l.warn("%s is ignored, because it cannot be combined with the later %s. Remove it, or merge the columns in the file.",
+				l.warn("%s is ignored, because the later %s cannot be combined with it. Remove it, or merge the columns in the file.",
 					flagFor(m, name), flagFor(m, last))
 			}
 		}

@@ -42,7 +42,7 @@ func TestTheLastColumnWinsIfARepetitionCannotBeCombined(t *testing.T) {
 			require.Equal(t, eventsOf(t, readText(t, table, test.later)), eventsOf(t, log))
 			want := ""
 			if test.warns {
-				want = "--" + test.earlier + " is ignored, because it cannot be combined with the later --" + test.later
+				want = "--" + test.earlier + " is ignored, because the later --" + test.later + " cannot be combined with it"
 			}
 			require.Equal(t, want, firstSentences(log.Summary.Warnings))
 		})

@@ -122,7 +122,7 @@ func (c *column) describesRecipient() bool {
 func (l *layout) warnAboutRoleColumn(others []*roleTable) {
 	if l.roles.column == l.roles.recipient {
 		l.warn("Column %s names the recipient of each message, so the other side counts as its author. "+
-			"If a column names the author, add --column role=NAME.", display(l.roles.column.name))
+			"Add --column role=NAME if a column names the author.", display(l.roles.column.name))
 	}
 	for _, other := range others {
 		if other.fitness() < l.roles.fitness() {

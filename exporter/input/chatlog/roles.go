@@ -194,7 +194,7 @@ func (t *roleTable) unknown(forReport bool) string {
 		isWithheld := forReport && t.mayBeName(v.value)
 		if v.quotable() && !isWithheld {
 			values = append(values, fmt.Sprintf("%q", v.value))
-			flags = append(flags, "--role "+shellWord(v.value+"=ROLE"))
+			flags = append(flags, roleFlag(v.value, "ROLE"))
 		} else {
 			values = append(values, fmt.Sprintf("the value in line %d", v.firstLine))
 			flags = append(flags, "--role VALUE=ROLE")
@@ -207,10 +207,11 @@ func (t *roleTable) unknown(forReport bool) string {
 		values = append(values, fmt.Sprintf("%d more values", n-maxShown))
 		flags = []string{"--role VALUE=ROLE for each value, or --role '*=ROLE' for all unknown values"}
 	} else if n > 2 {
-		flags = append(flags, "(--role '*=ROLE' covers all remaining values)")
+		flags = append(flags, "(or --role '*=ROLE' for all remaining values)")
 	}
-	return fmt.Sprintf("cannot tell who is meant by %s in column %s; add %s, where ROLE is user, bot, operator (a human agent) or skip, "+
-		"or choose another column with --column role=NAME", strings.Join(values, ", "), display(t.column.name), strings.Join(flags, " "))
+	return fmt.Sprintf("cannot tell who is meant by %s in column %s; add %s and replace ROLE with user, bot, "+
+		"operator (a human agent) or skip, or choose another column with --column role=NAME instead",
+		strings.Join(values, ", "), display(t.column.name), strings.Join(flags, " "))
 }
 
 // A fitness says how well the values of a column tell who wrote a row. Higher is better.

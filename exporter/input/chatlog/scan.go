@@ -46,6 +46,7 @@ func newScanner(l *layout, o Options) *scanner {
 		layout: l, times: times.NewColumn(o.Zone, o.DateOrder), answerTime: times.NewColumn(o.Zone, o.DateOrder),
 		fallbackIntents: memo[bool]{}, nobodies: memo[bool]{}, handovers: memo[handoverValue]{}, handoverCodes: l.hasHandoverCodes(),
 	}
+	s.answerTime.Meaning = colAnswerTime.String()
 	if l.roles != nil {
 		s.allRoles = newRoleTable(l.roles.column, l.roles.recipient, l.givenRoles)
 	}
@@ -61,8 +62,8 @@ func (s *scanner) scan(row rows.Row) error {
 		ok := false
 		e.roleValue, ok = s.allRoles.add(value, row.Line)
 		if !ok {
-			return s.refuse("column %s has too many or too long values to say who wrote a message (line %d); add --column role=NAME, "+
-				"or --role '*=user' if the values are the names of users", display(s.allRoles.column.name), row.Line)
+			return s.refuse("column %s has too many or too long values to say who wrote a message (line %d); add --column role=NAME "+
+				"if another column does, or --role '*=user' if the values are the names of users", display(s.allRoles.column.name), row.Line)
 		}
 		likelyRole = s.roles.roleOf(value)
 		s.scanMessage(row, &e)

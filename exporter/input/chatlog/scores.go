@@ -120,7 +120,7 @@ func (c *scoreColumn) scale(rows int) (s *scale, problem string) {
 		}
 		return s, ""
 	case !c.given && (endsAtTwo || isBinary):
-		return nil, "its values fit both thumbs and scores; add --column " + shellWord("csat="+c.name) + " if they are scores from 1 to 5"
+		return nil, "its values fit both thumbs and scores; add " + columnFlag(colCSAT, c.column) + " if they are scores from 1 to 5"
 	case highest <= 5 && zero:
 		return pointScale(1, 5, "1 to 5; 0 is no vote"), ""
 	case highest <= 5:

@@ -45,9 +45,9 @@ func (l *layout) flagsForSenders(c *column) string {
 	flag := columnFlag(colOperator, c)
 	switch {
 	case l.namesNobody(busiest):
-		return flag
+		return flag + " instead"
 	case len(chats) > 1 && exceeds(len(chatsOf[busiest]), len(chats), maxEscalatedShare) && !mayBePersonal(busiest):
-		return flag + " --role " + shellWord(busiest+"=bot")
+		return flag + " " + roleFlag(busiest, "bot") + " instead, provided that this sender is the bot"
 	}
-	return flag + ", and --role VALUE=bot for each name of the bot"
+	return flag + " and --role VALUE=bot for each name of the bot"
 }

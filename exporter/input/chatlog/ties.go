@@ -8,7 +8,7 @@ import (
 
 func (l *layout) warnAboutTie(m meaning, other *column) {
 	used := l.column(m)
-	l.warn("Both %s and %s could be the %s, and they disagree. Column %[1]s is used. To choose, add %[4]s or %[5]s.",
+	l.warn("Both %s and %s could be the %s, and they disagree. Column %[1]s is used. Add %[4]s or %[5]s to choose.",
 		display(used.name), display(other.name), m, columnFlag(m, used), columnFlag(m, other))
 }
 

@@ -56,6 +56,16 @@ func (c *column) publicName() string {
 	return c.name
 }
 
+const failedAnswers = "the questions that the bot failed to answer"
+
+// markedBy says what a column must mark to have a meaning. Its name does not prove that.
+var markedBy = map[meaning]string{
+	colHandover: "the chats that were passed to a human agent",
+	colFallback: failedAnswers,
+	colIntent:   failedAnswers,
+	colKind:     "rows that nobody wrote as a message",
+}
+
 // warnAboutUnusedOutcomes warns if a column that was not recognized appears to mark handovers or fallbacks. Without them, the
 // containment rate is too high. The argument holds the rows of the sample that count as messages.
 func (s *scanner) warnAboutUnusedOutcomes(messages []rows.Row) {
@@ -64,9 +74,13 @@ func (s *scanner) warnAboutUnusedOutcomes(messages []rows.Row) {
 		candidates = append(candidates, c.column)
 	}
 	suggest := func(m meaning, what string, matches func(*column) bool) {
+		keep := ""
+		if m == colHandover && s.recordsHandovers() {
+			keep = s.column(m).name // without it, a handover rate of 0% would become unknown
+		}
 		if i := slices.IndexFunc(candidates, matches); i >= 0 {
-			s.warn("Column %s appears to mark %s, which are not counted. To count them, add %s. Otherwise, add --column %s=.",
-				display(candidates[i].name), what, columnFlag(m, candidates[i]), m)
+			s.warn("Column %s appears to mark %s, which are not counted. Add %s if it marks %s, or %s if it does not.",
+				display(candidates[i].name), what, columnFlag(m, candidates[i]), markedBy[m], flagFor(m, keep))
 		}
 	}
 	if !s.given[colHandover] && !s.marksHandovers() {

@@ -29,6 +29,6 @@ var tableChecks = []func(*channelStats) string{
 	},
 	func(s *channelStats) string {
 		return warnIf(s.topics.looksLikeFreeText(), "the topic column has %d different values, which is too many to group chats by; "+
-			"name another column with --column=topic=NAME, or ignore the column with --column=topic=", len(s.topics.values))
+			"add --column=topic=NAME to choose another column, or --column=topic= to ignore it", len(s.topics.values))
 	},
 }

@@ -15,6 +15,8 @@ var minutesAndSeconds = regexp.MustCompile(`^\d\d:\d\d[.,]\d$`)
 // Column converts the cells of a time column. Call Observe for every cell, then Decide, and then Parse for every cell. A Column uses
 // constant memory and is not safe for concurrent use.
 type Column struct {
+	Meaning string // as in the flag --column, for errors; the default is "time"
+
 	zone     *time.Location
 	resolver *timetext.Resolver
 	order    Order

@@ -159,7 +159,7 @@ func TestRefusalsNameTheCauseAndTheRemedy(t *testing.T) {
 			assert.Regexp(t, want, err.Error(), cells)
 		}
 	}
-	require.ErrorContains(t, observe(t, "UTC", MonthFirst, "13/04/2026 09:00").Decide(), "do not fit --date-order=mdy")
+	require.ErrorContains(t, observe(t, "UTC", MonthFirst, "13/04/2026 09:00").Decide(), "do not fit the order mdy")
 }
 
 func TestUpToFivePercentMayBeUnreadable(t *testing.T) {

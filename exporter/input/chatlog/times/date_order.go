@@ -51,10 +51,10 @@ func (e *dateEvidence) order(now time.Time) (Order, error) {
 	switch {
 	case e.mayStartWithYear(now):
 		return Unknown, fmt.Errorf("the dates%s have two-digit years, which could come first or last; "+
-			"add --date-order=ymd, --date-order=dmy or --date-order=mdy", e.such())
+			"add --date-order=ymd if the year comes first; otherwise, %s", e.such(), remedy)
 	case e.onlyDay.count > 0 && e.onlyMonth.count > 0:
-		return Unknown, fmt.Errorf("some dates have the day first%s and others have the month first%s; export them in one format, or %s",
-			e.onlyDay.such(), e.onlyMonth.such(), remedy)
+		return Unknown, fmt.Errorf("some dates have the day first%s and others have the month first%s; export them in one format, "+
+			"or, if only a few dates differ, %s", e.onlyDay.such(), e.onlyMonth.such(), remedy)
 	case e.onlyMonth.count > 0:
 		return MonthFirst, nil
 	case e.onlyDay.count == 0 && e.either.count > 0:

@@ -1,6 +1,7 @@
 package times
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -49,7 +50,7 @@ func (c *Column) decide(now time.Time) error {
 	}
 	misfits := &c.dates.misfits[c.order]
 	if given && misfits.count > c.allowed() {
-		return fmt.Errorf("%d of %d dates%s do not fit --date-order=%s; choose another order, or omit the flag",
+		return fmt.Errorf("%d of %d dates%s do not fit the order %s; choose another --date-order or omit the flag",
 			misfits.count, c.cells, misfits.such(), orderNames[c.order])
 	}
 	return c.checkUnreadable(misfits)
@@ -106,6 +107,7 @@ func (c *Column) checkUnreadable(misfits *tally) error {
 	if total.count <= c.allowed() {
 		return nil
 	}
-	return fmt.Errorf("%d of %d times are empty or unreadable%s, which is more than %d%%; choose another column with --column time=NAME, "+
-		"or export the times in a format such as 2026-12-01T09:00:00Z", total.count, c.cells, total.such(), maxUnreadablePercent)
+	return fmt.Errorf("%d of %d times are empty or unreadable%s, which is more than %d%%; choose another column with --column %s=NAME "+
+		"or export the times in a format such as 2026-12-01T09:00:00Z",
+		total.count, c.cells, total.such(), maxUnreadablePercent, cmp.Or(c.Meaning, "time"))
 }
