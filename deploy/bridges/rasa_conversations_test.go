@@ -3,6 +3,7 @@ package bridges
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 )
@@ -109,6 +110,21 @@ func TestRasaTopicIsTheFlowThatTheUserAskedFor(t *testing.T) {
 			ask("welcome", "regular"), then(rasaFlow("balance", "call", "welcome"), rasaDone("balance"), rasaUser("Bye")),
 			then(rasaFlow("goodbye", "regular", "welcome"), rasaDone("goodbye"), rasaFlow("leave_feedback", "link", "welcome")),
 		}, "balance"},
+		{"a menu links to one flow after another", [][]object{
+			ask("main_menu", "regular"), then(rasaDone("main_menu"), rasaFlow("balance", "link", ""), rasaDone("balance")),
+			ask("main_menu", "regular"), then(rasaDone("main_menu"), rasaFlow("block_card", "link", "")),
+		}, "block_card"},
+		{"a pattern routes a new question", [][]object{
+			ask("balance", "regular"), then(rasaDone("balance")),
+			ask("pattern_search", ""), then(rasaDone("pattern_search"), rasaFlow("show_faqs", "link", "")),
+		}, "show_faqs"},
+		{"the last pattern links to a survey", [][]object{
+			ask("balance", "regular"), then(rasaDone("balance"), rasaUser("No"), rasaDone("pattern_completed"), rasaFlow("survey", "link", "")),
+		}, "balance"},
+		{"a question ends the last pattern", [][]object{
+			ask("balance", ""), then(rasaDone("balance"), rasaUser("Text"), rasaDone("pattern_completed"), rasaFlow("block_card", "", "")),
+		}, "block_card"},
+		{"a goodbye has another name", [][]object{ask("balance", "regular"), ask("say_bye", "regular")}, "balance"},
 		{"a new session begins with a link", [][]object{
 			ask("balance", "regular"), then(object{"event": "session_started"}, rasaFlow("renewal", "link", "")),
 		}, "renewal"},
@@ -120,4 +136,15 @@ func TestRasaTopicIsTheFlowThatTheUserAskedFor(t *testing.T) {
 			assert.Equal(t, []string{c.want}, chatRows(t, file, "topic"))
 		})
 	}
+}
+
+func TestRasaSubflowGivesANewChatTheTopicOfItsParent(t *testing.T) {
+	events := rasaConversation("pause", []object{
+		rasaUser("Text"), rasaFlow("transfer", "regular", ""), rasaUser("Today"), rasaFlow("execute", "call", "transfer"),
+	})
+	for _, event := range events[2:] {
+		event["timestamp"] = conversationStart.Add(40 * time.Minute).Unix()
+	}
+	file := startTranslator(t, "rasa").translate(t, events)
+	assert.Equal(t, []string{"transfer", "transfer"}, chatRows(t, file, "topic"))
 }

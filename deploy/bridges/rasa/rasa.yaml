@@ -67,20 +67,26 @@ pipeline:
             meta opens = $payload.re_match("^/(" + $greetings + ")$") && !$buttons.contains($payload)
             let offered = this.data.string().re_find_all_submatch("\"(/(?:" + $greetings + "))[\" {]").map_each(found -> found.index(1))
 
-            # A chat keeps its last topic, so small talk or a request for a human agent would hide the real subject.
-            let opening = "^(" + $greetings + "|chitchat|small_talk)(_flow)?$"
-            let closing = "^(thanks|thank_you|goodbye|(.*_)?hand(off|over))(_flow)?$"
-            let has_subject = !$flow.has_prefix("pattern_") && !$flow.re_match($opening)
-            # A subflow would hide it too. Rasa also names a parent if the user interrupts a flow, so prefer the frame type.
+            # A chat keeps its last topic, so small talk or a request for a human agent would hide the real subject. These
+            # regular expressions name the flows that come before the subject, and those that come after it.
+            let opening = "^(" + $greetings + "|(main_)?menu|chitchat|small_talk|pattern_.*)(_flow)?$"
+            let closing = "^(thanks|thank_you|(.*_)?((good)?bye|hand(off|over))|pattern_(completed|customer_satisfaction))(_flow)?$"
+            # The origin is the flow that has called this flow or linked to it. Rasa also names a parent if the user
+            # interrupts a flow, so the frame type decides, unless it is missing.
             let parent = this.metadata.parent_flow_id.or("").string()
-            let subflow = match {
-              this.metadata.frame_type == "link" => true,
-              $parent.re_match($opening) => false, # the user chose this flow from a menu
-              this.metadata.frame_type != null => this.metadata.frame_type == "call",
-              _ => $parent != "" || @known.completed.or(false),
+            let previous = @known.previous.or("")
+            let origin = match {
+              this.metadata.frame_type == "call" => $parent.not_empty() | "unknown",
+              this.metadata.frame_type == "link" => $previous.not_empty() | "unknown",
+              this.metadata.frame_type != null => "",
+              $parent != "" || $previous.has_prefix("pattern_") => $parent,
+              _ => $previous,
             }
-            let replaces = $subflow && @known.started.or(false)
-            meta topic = if $has_subject && !$flow.re_match($closing) && !$replaces { $flow } else { "" }
+            meta topic = match {
+              this.event != "flow_started" || $flow.re_match($opening) || $flow.re_match($closing) || $origin.re_match($closing) => "",
+              $origin == "" || $origin.re_match($opening) => $flow,
+              _ => @known.topic | $flow, # a subflow repeats the topic, in case a new chat has started
+            }
 
             meta chat = {
               # The greeting payloads that the bot has offered as buttons.
@@ -89,17 +95,12 @@ pipeline:
                 this.event == "bot" => $buttons.concat($offered).unique(),
                 _ => $buttons,
               },
-              # True if a flow has started in this session, other than a greeting or a pattern.
-              "started": match {
-                $new_session => false,
-                this.event == "flow_started" && $has_subject => true,
-                _ => @known.started,
-              },
-              # True if such a flow has completed since the user's last message. A linked flow starts at that point.
-              "completed": match {
-                this.event == "user" => false,
-                this.event == "flow_completed" && $has_subject => true,
-                _ => @known.completed,
+              "topic": if $new_session { null } else { @topic.not_empty() | @known.topic },
+              # The last flow that has run since the user's message. A linked flow starts right after its origin.
+              "previous": match {
+                this.event == "user" => "",
+                this.event == "flow_completed" || (this.event == "flow_started" && $previous == "") => $flow,
+                _ => $previous,
               },
               "channel": this.input_channel.not_empty() | @known.channel | "web",
               # Before Rasa 3.16, and in phone calls, only user messages identify the user.
