@@ -70,7 +70,10 @@ func TestChatwootOutcomeDependsOnWhoEndsTheConversation(t *testing.T) {
 		responses             int    // the sum of the bot's response times, in seconds
 	}{
 		{"the bot resolves and then replies", web, "0s user, 2s resolved, 3s survey, 4s bot, 5s bot", "contained", 1, 4},
-		{"a slow bot resolves and then replies", whatsApp, "0s user, 6m resolved, 7m bot", "contained", 1, 420},
+		{"a slow bot resolves and then replies", whatsApp, "0s user, 4m resolved, 7m bot", "contained", 1, 420},
+		{"the reply overtakes the end", web, "0s user, 4s bot, 2s resolved", "contained", 1, 4},
+		{"a bot closes an idle chat", web, "0s user, 5m resolved, 5m1s bot", "abandoned", 1, 0},
+		{"a reply overtakes the next question", web, "0s user, 2s resolved, 60s pending, 62s bot, 60s user", "abandoned, contained", 1, 2},
 		{"Captain resolves and then replies", web, "0s user, 2s resolved, 4s captain", "contained", 1, 4},
 		{"the end overtakes the reply", web, "0s user, 4s resolved, 2s bot", "contained", 1, 2},
 		{"the bot resolves and never replies", web, "0s user, 2s resolved", "abandoned", 0, 0},
@@ -86,6 +89,7 @@ func TestChatwootOutcomeDependsOnWhoEndsTheConversation(t *testing.T) {
 		{"Captain closes early", web, "0s user, 6m resolved, 6m captain", "abandoned", 1, 0},
 		{"Captain closes early after a note", web, "0s user, 6m note, 6m captain, 6m resolved", "abandoned", 1, 0},
 		{"Captain replies slowly", whatsApp, "0s user, 45m captain", "contained", 0, 2700},
+		{"Captain's reply overtakes a late question", whatsApp, "0s user, 5s captain, 2h5s captain, 2h user", "contained", 0, 10},
 		{"another bot replies slowly", whatsApp, "0s user, 2h bot", "contained", 0, 7200},
 		{"the user returns after Captain closed", whatsApp, "0s user, 61m captain, 61m resolved, 2h user, 2h5s captain", "abandoned, contained", 1, 5},
 
@@ -95,6 +99,8 @@ func TestChatwootOutcomeDependsOnWhoEndsTheConversation(t *testing.T) {
 		{"Captain hands over before the timeout", web, "0s user, 5s captain, 15m note, 15m open", "escalated", 0, 5},
 		{"Captain hands over at once", web, "0s user, 5s captain, 5s open", "escalated", 0, 5},
 		{"a person opens Captain's conversation", web, "0s user, 5s captain, 3h open", "contained, escalated", 0, 5},
+		{"a person opens it long after a reminder", web, "0s user, 5s captain, 61m captain, 5h open", "contained, escalated", 0, 5},
+		{"a human agent has kept the chat open", web, "0s user, 5s captain, 25m agent, 50m agent, 62m open", "escalated", 0, 5},
 		{"another bot hands over late", web, "0s user, 5s bot, 61m open", "contained, escalated", 0, 5},
 	}
 	bridge := startTranslator(t, "chatwoot")
