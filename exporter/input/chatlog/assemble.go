@@ -142,8 +142,8 @@ func (a *assembler) assemble(rows []entry) error {
 		chats = splitChats(a.messages, timeouts)
 	}
 	a.stats.addReturnVisits(chats)
-	if err := a.stats.visits.add(chats, anonymous); err != nil {
-		return err
+	for _, chat := range chats {
+		a.stats.visits.add(chat, anonymous)
 	}
 	if repeatsScore(a.messages, len(chats)) {
 		chats = [][]entry{a.messages}

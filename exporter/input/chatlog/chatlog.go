@@ -109,7 +109,6 @@ func fill(ctx context.Context, log *Log, s *scanner, o Options) error {
 		timeouts: o.Session.TimeoutsByChannel(), direction: c.order.direction(s.nested), marksIDs: c.handoverMarks.belongsToIDs(),
 		reversed: c.order.reversed(s.nested), usePositions: c.order.positionsAgree(s.column(colPosition) == nil),
 	}
-	defer func() { _ = a.stats.visits.Close() }()
 	if err := c.byChat.Each(func(key spool.Key, record []byte) error { return cmp.Or(ctx.Err(), a.add(key, record)) }); err != nil {
 		return err
 	}

@@ -54,9 +54,7 @@ func checkResult(c *converter, stats *chatStats) error {
 		r.checkTurns()
 		r.checkKinds()
 	}
-	if err := r.checkUsers(); err != nil {
-		return err
-	}
+	r.checkUsers()
 	r.checkUnusedRows()
 	return nil
 }
@@ -192,20 +190,19 @@ func (r resultCheck) checkKinds() {
 }
 
 // checkUsers warns if the column that was recognized as the user identifies hardly any user, or appears to identify the chat.
-func (r resultCheck) checkUsers() error {
+func (r resultCheck) checkUsers() {
 	if !r.filled[colUser] || r.given[colUser] {
-		return nil
+		return
 	}
 	c := r.column(colUser)
 	remedy := "Add --column user=NAME if another column identifies the user, or " + columnFlag(colUser, c) + " to confirm this column."
 	if r.chats > 1 && exceeds(r.anonymousChats, r.chats, maxAnonymousShare) {
 		r.warn("In %d of %d chats, column %s names no user, so each of these chats counts as a new user. %s",
 			r.anonymousChats, r.chats, display(c.name), remedy)
-		return nil
+		return
 	}
-	anyReturns, err := r.visits.anyReturns()
-	if err != nil || anyReturns || r.visits.chats < minChatsWithoutReturn {
-		return err
+	if r.visits.anyReturns || r.visits.chats < minChatsWithoutReturn {
+		return
 	}
 	withoutUsers := "--column user="
 	if !r.filled[colChat] {
@@ -214,7 +211,6 @@ func (r resultCheck) checkUsers() error {
 	r.warn("No user in column %s has a second chat among %d chats, so every chat counts as a new user. "+
 		"If the column identifies the chat rather than the person, add %s to leave out the KPIs about users. %s",
 		display(c.name), r.visits.chats, withoutUsers, remedy)
-	return nil
 }
 
 // remedyFor says how to recover the rows that were skipped for the most frequent reason.

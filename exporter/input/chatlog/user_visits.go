@@ -1,42 +1,30 @@
 package chatlog
 
-import "github.com/bot-exporter/bot-exporter/exporter/input/spool"
-
-// userVisits records the chats of each user. It keeps them in a Sorter, so that its memory does not grow with the number of users.
+// userVisits finds out whether any user has written in more than one chat.
 type userVisits struct {
-	spool.Sorter
-	chats int // those in which a row names a user
+	chats      int           // the chats in which a user with an ID wrote
+	lastChat   map[int64]int // the number of each user's chat, by the hash of the user ID; nil once a user has returned
+	anyReturns bool
 }
 
-// add records the users who wrote in each of the chats, except for the anonymous user.
-func (v *userVisits) add(chats [][]entry, anonymous string) error {
-	for _, chat := range chats {
-		previous := anonymous
-		for i := range chat {
-			m := &chat[i]
-			if m.role != roleUser || m.user == previous {
-				continue
-			}
-			if previous == anonymous {
-				v.chats++
-			}
-			previous = m.user
-			if err := v.Add(spool.Key{hash(m.user), int64(v.chats)}, nil); err != nil {
-				return err
-			}
+// add records the users who wrote in a chat, except for the anonymous user.
+func (v *userVisits) add(chat []entry, anonymous string) {
+	number := v.chats + 1
+	for i := range chat {
+		m := &chat[i]
+		if v.anyReturns || m.role != roleUser || m.user == anonymous {
+			continue
+		}
+		if v.lastChat == nil {
+			v.lastChat = map[int64]int{}
+		}
+		user := hash(m.user)
+		last := v.lastChat[user]
+		v.lastChat[user] = number
+		v.chats = number
+		if last != 0 && last != number {
+			v.anyReturns = true
+			v.lastChat = nil
 		}
 	}
-	return nil
-}
-
-// anyReturns reports whether a user wrote in more than one chat.
-func (v *userVisits) anyReturns() (bool, error) {
-	var previous spool.Key
-	found := false
-	err := v.Each(func(key spool.Key, _ []byte) error {
-		found = found || key[0] == previous[0] && key[1] != previous[1]
-		previous = key
-		return nil
-	})
-	return found, err
 }
