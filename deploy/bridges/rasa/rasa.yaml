@@ -69,7 +69,7 @@ pipeline:
 
             # A chat keeps its last topic, so small talk or a request for a human agent would hide the real subject. These
             # regular expressions name the flows that come before the subject, and those that come after it.
-            let opening = "^(" + $greetings + "|(main_)?menu|chitchat|small_talk|pattern_.*)(_flow)?$"
+            let opening = "^(" + $greetings + "|(main_)?menu|chitchat|small_?talk|pattern_.*)(_flow)?$"
             let closing = "^(thanks|thank_you|(.*_)?((good)?bye|hand(off|over))|pattern_(completed|customer_satisfaction))(_flow)?$"
             # The origin is the flow that has called this flow or linked to it. Rasa also names a parent if the user
             # interrupts a flow, so the frame type decides, unless it is missing.
