@@ -69,7 +69,7 @@ func TestEveryCommandReadsAChatLog(t *testing.T) {
 func TestWhyDoesNotReportAnUnknownKPIAsZero(t *testing.T) {
 	file := testutil.TempFile(t, "shop.csv", chatLog)
 	require.Contains(t, transcript(t, "why BotFallbackRateHigh "+file),
-		"unknown, because no column was recognized for fallbacks. If a column has this data, add --column fallback=NAME\nexit code 1")
+		"unknown, because no column was recognized for fallbacks. Add --column fallback=NAME if a column has this data\nexit code 1")
 	require.Contains(t, transcript(t, "why BotHandoverRateHigh "+file), "unknown, because no column was recognized for handover requests")
 	require.Contains(t, transcript(t, "why BotAnswersSlow "+file), "Overall, 0% of 2 bot responses")
 }

@@ -55,5 +55,5 @@ func TestWhyDoesNotCountMessagesPerChatIfRowsAreChats(t *testing.T) {
 	code, out, _ := runCommand(t, "", "why", "Chats that end after one message", writeAnsweredQuestions(t))
 	require.Zero(t, code)
 	require.Equal(t, "This KPI is unknown, because each row counts as one chat and no column was recognized for chat IDs. "+
-		"If a column has this data, add --column chat=NAME.\n", out)
+		"Add --column chat=NAME if a column has this data.\n", out)
 }

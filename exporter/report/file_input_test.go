@@ -99,7 +99,7 @@ func TestChatLogReportsOnlySupportedKPIs(t *testing.T) {
 	require.Contains(t, render(t, r.CSV), "Chats,Fallback rate,ratio,,\r\n")
 	require.Contains(t, render(t, r.JSON), `"kpi":"Handover rate of chats","unit":"ratio","value":null`)
 	for _, text := range []string{render(t, r.Table), render(t, r.HTML)} {
-		require.Contains(t, text, "Unknown, because no column was recognized for fallbacks. If a column has this data, add --column fallback=NAME.")
+		require.Contains(t, text, "Unknown, because no column was recognized for fallbacks. Add --column fallback=NAME if a column has this data.")
 		require.Contains(t, text, "recognized for handovers or fallbacks, so a chat counts as contained if its last message was answered.")
 		require.Contains(t, text, "omits these sections: Topics, Handover, Feedback, User satisfaction, Clicks,")
 		require.NotContains(t, text, "Direct requests")

@@ -96,7 +96,7 @@ func (l *ChatLog) advice(signals ...*collectors.Signal) string {
 		}
 		isAboutAgents := s == anyHandovers || s.Inferred && s.Reveals == collectors.AspectHandover
 		if isAboutAgents && l.mayHideAgents() {
-			forAgents = " If only the sender's name tells human agents from the bot, add --column operator=NAME, " +
+			forAgents = " If only the sender's name tells human agents from the bot, add --column operator=NAME " +
 				"and --role VALUE=bot for each name of the bot. If the role column has the names, use --role VALUE=operator instead."
 		}
 		if s.Columns != nil && l.columnOf(s) == "" {
@@ -106,7 +106,7 @@ func (l *ChatLog) advice(signals ...*collectors.Signal) string {
 	if flags == nil {
 		return forAgents
 	}
-	return " If a column has this data, add " + joinWords(flags, "or") + "." + forAgents
+	return " Add " + strings.Join(flags, " or ") + " if a column has this data." + forAgents
 }
 
 // mayHideAgents reports whether the messages of human agents could have been counted as the bot's.

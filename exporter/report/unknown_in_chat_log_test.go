@@ -21,7 +21,7 @@ func TestReportSaysWhatWasNotRecognizedInAChatLog(t *testing.T) {
 	text := render(t, questionsAndAnswers().report(t, readAs(ChatLog{Columns: []string{"rating"}})).Table)
 	require.Contains(t, text, "No feedback ratings were recognized in the rating column and no column was recognized for topics, "+
 		"handover requests, CSAT ratings, clicks,")
-	require.Contains(t, text, "add --column topic=NAME, --column handover=NAME or --column csat=NAME.")
+	require.Contains(t, text, "Add --column topic=NAME or --column handover=NAME or --column csat=NAME if a column has this data.")
 	require.Contains(t, text, "Unknown, because no messages from human agents were recognized.\n")
 	require.NotRegexp(t, "input (has|shows|does)", text)
 }
@@ -32,7 +32,7 @@ func TestReportSuggestsTheOperatorColumnForALogWithRoles(t *testing.T) {
 		return render(t, questionsAndAnswers().report(t, readAs(ChatLog{NoHandovers: true, Columns: columns})).Table)
 	}
 	require.Contains(t, text("role"), "no messages from human agents were recognized. "+advice)
-	require.Contains(t, text("role"), "--column fallback=NAME. "+advice)
+	require.Contains(t, text("role"), "--column fallback=NAME if a column has this data. "+advice)
 	require.Contains(t, text("role"), "If the role column has the names, use --role VALUE=operator instead.")
 	require.NotContains(t, text("role", "operator"), advice)
 	require.NotContains(t, text("question", "answer"), advice)
@@ -48,7 +48,7 @@ func TestOutcomesAreUnknownIfNoChatCanFail(t *testing.T) {
 	require.Equal(t, []string{"Segment|Chats|Engaged chats", "vip|1|1"}, tableLines(r, "Segments"))
 	require.NotRegexp(t, `(?i)(contain|abandon).*,(count|ratio),\d`, render(t, r.CSV))
 	const reason = "because every row has an answer and no column was recognized for handovers or fallbacks. " +
-		"If a column has this data, add --column handover=NAME or --column fallback=NAME."
+		"Add --column handover=NAME or --column fallback=NAME if a column has this data."
 	require.Equal(t, Table{Title: "Money saved", Note: "Unknown, " + reason}, r.moneySaved())
 	require.Equal(t, []string{"Containment rate: Unknown, " + reason, "Abandonment rate: Unknown, " + reason}, r.LayoutNotes())
 	for _, text := range []string{render(t, r.Table), render(t, r.HTML)} {
@@ -97,7 +97,7 @@ func TestAllFormatsHaveTheWarningsAboutAChatLog(t *testing.T) {
 func TestSignalThatSeveralKPIsNeedIsNamedOnce(t *testing.T) {
 	log := &ChatLog{}
 	require.Equal(t, "no column was recognized for handovers or fallbacks", log.reason(anyHandovers, anyFallbacks, anyHandovers))
-	require.Equal(t, " If a column has this data, add --column handover=NAME.", log.advice(anyHandovers, anyHandovers))
+	require.Equal(t, " Add --column handover=NAME if a column has this data.", log.advice(anyHandovers, anyHandovers))
 }
 
 func TestContainmentIsUnknownIfTheLogCanShowNeitherHandoversNorFallbacks(t *testing.T) {
@@ -108,7 +108,7 @@ func TestContainmentIsUnknownIfTheLogCanShowNeitherHandoversNorFallbacks(t *test
 	requireValues(t, r, map[string]string{"Containment rate": "", "Abandonment rate": "0.5"})
 	require.NotRegexp(t, `Containment.*,ratio,\d`, render(t, r.CSV))
 	const note = "Unknown, because no column was recognized for handovers or fallbacks. " +
-		"If a column has this data, add --column handover=NAME or --column fallback=NAME."
+		"Add --column handover=NAME or --column fallback=NAME if a column has this data."
 	require.Equal(t, Table{Title: "Money saved", Note: note}, r.moneySaved())
 	require.Equal(t, []string{"Containment rate: " + note}, r.LayoutNotes())
 	for _, log := range []ChatLog{{}, {NoHandovers: true, HasFallbacks: true}} {
