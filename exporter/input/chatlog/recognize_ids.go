@@ -37,6 +37,9 @@ func (l *layout) findChat() error {
 			}
 		}
 	}
+	if l.responses && len(candidates) == 1 && candidates[0].name == rows.ChatNumber {
+		candidates = l.responseIDs() // a chat can continue in the next response
+	}
 	if len(candidates) == 0 && l.roles != nil {
 		candidates = senderIDNames.best(l.columns, l.joinsBothSides)
 	}

@@ -27,8 +27,11 @@ func (o Options) responsesAreChats(pageRows, chatRows *rows.Reader) bool {
 	if slices.ContainsFunc(given, func(c *column) bool { return c.outer }) {
 		return true
 	}
-	hasID := chats.column(colChat) != nil && slices.ContainsFunc(chats.columns, mayIdentifyList)
-	return hasID && !chats.mixesChats(pages)
+	id := chats.column(colChat)
+	if !chats.given[colChat] {
+		id = cmp.Or(id, chats.column(colUser))
+	}
+	return id != nil && slices.ContainsFunc(chats.columns, mayIdentifyList) && !chats.mixesChats(id, pages)
 }
 
 // givenColumns returns the columns that the options name.
@@ -56,9 +59,27 @@ func mayIdentifyList(c *column) bool {
 	return chatNames.has(c) || strings.HasSuffix(name, "id") && !describesEnvelope
 }
 
+// responseIDs returns the ID that tells the most responses apart, or their numbers if every ID is missing somewhere. It returns no
+// column for the user's ID, because a user's history has several chats.
+func (l *layout) responseIDs() []*column {
+	best := l.lookUp(rows.ChatNumber)
+	most := 0
+	for _, c := range l.columns {
+		distinct := len(slices.Compact(slices.Sorted(slices.Values(c.values))))
+		winsTie := distinct == most && userNames.has(best)
+		if mayIdentifyList(c) && len(c.values) == len(l.sample) && (distinct > most || winsTie) {
+			best = c
+			most = distinct
+		}
+	}
+	if userNames.has(best) {
+		return nil
+	}
+	return []*column{best}
+}
+
 // mixesChats reports whether a list has the messages of several chats. The layout of the pages is nil if they were refused.
-func (l *layout) mixesChats(pages *layout) bool {
-	chat := l.column(colChat)
+func (l *layout) mixesChats(chat *column, pages *layout) bool {
 	mayBeAPISession := chat.outer && strings.HasPrefix(chat.keys[0], "session")
 	switch {
 	case pages != nil && pages.column(colChat) != nil:

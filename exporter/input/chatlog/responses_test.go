@@ -80,6 +80,27 @@ func TestResponsesThatCouldBeChatsOrPages(t *testing.T) {
 			`{"data":{"id":"c","items":[` + plain + `]}}{"data":{"id":"c","items":[` + exchange("", 2) + `]}}`, nil,
 			"c: user(c)@0 bot@1 user(c)@2 bot@3\n",
 		},
+		"a chat with an unfamiliar ID that continues": {
+			`{"data":{"flow_id":"f","ucid":"c","items":[` + plain + `]}}{"data":{"flow_id":"f","ucid":"c","items":[` + exchange("", 2) + `]}}` +
+				`{"data":{"flow_id":"f","ucid":"d","items":[` + exchange("", 4) + `]}}`, nil,
+			"c: user(c)@0 bot@1 user(c)@2 bot@3\nd: user(d)@0 bot@1\n",
+		},
+		"pages of one user's history": {
+			`{"data":{"user_id":"u","items":[` + plain + `]}}{"data":{"user_id":"u","items":[` + exchange("", 2) + `]}}`, nil,
+			"u: user(u)@0 bot@1 user(u)@2 bot@3\n",
+		},
+		"an ID that one response lacks": {
+			`{"data":{"ucid":"c","items":[{"question":"q","answer":"a","time":1740823200}]}}` +
+				`{"data":{"items":[{"question":"q","answer":"a","time":1740823260}]}}`, nil, "1: user(1)@0 bot@0\n2: user(2)@0 bot@0\n",
+		},
+		"an envelope with its own ID": {
+			`{"id":1,"result":{"id":"a","items":[` + plain + `]}}{"id":1,"result":{"id":"b","items":[` + exchange("", 2) + `]}}`, nil,
+			"a: user(a)@0 bot@1\nb: user(b)@0 bot@1\n",
+		},
+		"a GraphQL connection": {
+			`{"data":{"conversation":{"id":"c","user_id":"u","messages":{"edges":[{"node":` + strings.ReplaceAll(plain, "},{", `}},{"node":{`) + `}]}}}}`,
+			nil, "c: user(u)@0 bot@1\n",
+		},
 		"pages without any chat ID": {
 			`{"request_id":"1","items":[` + plain + `]}{"request_id":"2","items":[` + exchange("", 2) + `]}`, nil,
 			"visit:1: user(visit:1)@0 bot@1 user(visit:1)@2 bot@3\n",

@@ -90,7 +90,7 @@ func (j *jsonReader) addEnclosing(n, list int32) {
 			j.addMembers(n, next, false)
 		}
 		isEnvelope := next >= 0 && next != list && j.keyTraits(next).has(listKey|answerKey)
-		if isEnvelope && !j.traitsOf(n).has(ownIDKey|chatIDKey) {
+		if isEnvelope && (!j.traitsOf(n).has(ownIDKey|chatIDKey) || j.traitsOf(next).has(ownIDKey)) {
 			envelopes = slices.Concat(j.spans[start:], envelopes)
 			j.spans = j.spans[:start]
 		}

@@ -42,7 +42,7 @@ var vocabulary = indexTraits(map[traits]string{
 		"mapping conversationparts chatmessages activities exchanges interactions",
 	repliesKey:   "children replies followups thread threadreplies childmessages",
 	responsesKey: "responses answers",
-	listKey:      "data items results result rows records value values hits entries documents objects list payload",
+	listKey:      "data items results result rows records value values hits entries documents objects list payload edges nodes",
 	detailKey: "input inputs output outputs request response toolcalls tools functioncalls attachments files citations sources " +
 		"references observations scores spans tags labels participants members users contacts teammates admins metadata " +
 		"feedback feedbacks reactions interpretations intents entities slots errors links",
