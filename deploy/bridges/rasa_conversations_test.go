@@ -103,6 +103,18 @@ func TestRasaTopicIsTheFlowThatTheUserAskedFor(t *testing.T) {
 		{"a greeting links to the subject", [][]object{
 			ask("hello", "regular"), then(rasaDone("hello"), rasaFlow("balance", "link", "")),
 		}, "balance"},
+		{"a login links to the subject", [][]object{
+			ask("authenticate", "regular"), then(rasaUser("1234"), rasaDone("authenticate"), rasaFlow("block_card", "link", "")),
+		}, "block_card"},
+		{"a help flow links without a frame type", [][]object{ask("help", ""), then(rasaDone("help"), rasaFlow("balance", "", ""))}, "balance"},
+		{"a login is the subject", [][]object{ask("login", "regular"), then(rasaFlow("send_code", "call", "login"))}, "login"},
+		{"the subject calls a login", [][]object{
+			ask("transfer", "regular"), then(rasaFlow("login", "call", "transfer"), rasaDone("login"), rasaFlow("execute", "call", "transfer")),
+		}, "transfer"},
+		{"small talk links to a flow", [][]object{
+			ask("balance", "regular"), then(rasaDone("balance")),
+			ask("pattern_chitchat", "regular"), then(rasaDone("pattern_chitchat"), rasaFlow("tell_joke", "link", "")),
+		}, "balance"},
 		{"a menu calls one flow after another", [][]object{
 			ask("welcome", "regular"), then(rasaFlow("balance", "call", "welcome"), rasaDone("balance"), rasaFlow("block_card", "call", "welcome")),
 		}, "block_card"},

@@ -70,7 +70,9 @@ pipeline:
             # A chat keeps its last topic, so small talk or a request for a human agent would hide the real subject. These
             # regular expressions name the flows that come before the subject, and those that come after it.
             let opening = "^(" + $greetings + "|(main_)?menu|chitchat|small_?talk|pattern_.*)(_flow)?$"
-            let closing = "^(thanks|thank_you|(.*_)?((good)?bye|hand(off|over))|pattern_(completed|customer_satisfaction))(_flow)?$"
+            let closing = "^(thanks|thank_you|(.*_)?((good)?bye|hand(off|over))|pattern_(chitchat|completed|customer_satisfaction))(_flow)?$"
+            # These flows are the subject only if they do not link to another flow.
+            let preliminary = "^(help|intro(duction)?|onboarding|(.*_)?(log_?in|sign_?in|auth|(authentica|identifica|verifica)tion)|(authenticate|identify|verify)(_.*)?)(_flow)?$"
             # The origin is the flow that has called this flow or linked to it. Rasa also names a parent if the user
             # interrupts a flow, so the frame type decides, unless it is missing.
             let parent = this.metadata.parent_flow_id.or("").string()
@@ -85,6 +87,7 @@ pipeline:
             meta topic = match {
               this.event != "flow_started" || $flow.re_match($opening) || $flow.re_match($closing) || $origin.re_match($closing) => "",
               $origin == "" || $origin.re_match($opening) => $flow,
+              $origin.re_match($preliminary) && $origin == $previous && $origin != $parent => $flow,
               _ => @known.topic | $flow, # a subflow repeats the topic, in case a new chat has started
             }
 
