@@ -141,6 +141,9 @@ func (a *assembler) assemble(rows []entry) error {
 		narrowHandover(chats)
 		chats = splitChats(a.messages, timeouts)
 	}
+	if len(chats) > 1 {
+		a.stats.pausedChats++
+	}
 	a.stats.addReturnVisits(chats)
 	for _, chat := range chats {
 		a.stats.visits.add(chat, anonymous)

@@ -17,6 +17,7 @@ type chatStats struct {
 	anonymousChats int // those in which no row names a user
 	escalatedChats int // those with a human agent or a handover
 	botOnlyChats   int
+	pausedChats    int // chat IDs whose messages are split by a pause
 
 	visits userVisits
 

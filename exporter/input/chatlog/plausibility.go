@@ -17,6 +17,7 @@ const (
 	minSurplusMessages     = 5 // a few consecutive messages say nothing about a small table
 	minReturnVisits        = 5
 	minChatsWithoutReturn  = 100
+	minQuestionsPerPage    = 10 // few chats are as long as a page of an export
 
 	maxBotOnlyChatsPerUnanswered = 2 // above this ratio, the chats in which only the bot wrote are no sign of a mistake
 
@@ -54,6 +55,7 @@ func checkResult(c *converter, stats *chatStats) error {
 		r.checkTurns()
 		r.checkKinds()
 	}
+	r.checkResponses()
 	r.checkUsers()
 	r.checkUnusedRows()
 	return nil
@@ -186,6 +188,20 @@ func (r resultCheck) checkKinds() {
 	if r.emptyQuestions > 1 && exceeds(r.emptyQuestions, r.messages[roleUser], maxDoubtfulShare) {
 		r.warn("%d of %d user messages have no text or attachment, and may be other events. "+
 			"Add %s if another column has the text. %s", r.emptyQuestions, r.messages[roleUser], r.flagsToAdd(colText), skipRemedy)
+	}
+}
+
+// checkResponses warns if API responses count as chats only because they have an ID, although they resemble pages of an export.
+func (r resultCheck) checkResponses() {
+	id := r.column(colChat)
+	if !r.responses || id == nil || !id.outer || r.given[colChat] || chatNames.has(id) || r.filled[colUser] {
+		return
+	}
+	areLong := r.chats > 0 && r.messages[roleUser] >= minQuestionsPerPage*r.chats
+	if areLong || isMost(r.pausedChats, r.chats) {
+		r.warn("All messages with the same value of %s count as one chat, although they may be unrelated. "+
+			"Add %s if the column identifies the chat, or --column chat= if it identifies an export, a page or a bot.",
+			display(id.name), columnFlag(colChat, id))
 	}
 }
 

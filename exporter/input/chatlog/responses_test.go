@@ -133,6 +133,27 @@ func TestResponsesThatCouldBeChatsOrPages(t *testing.T) {
 	}
 }
 
+func TestAResponseThatResemblesAPageGetsAWarning(t *testing.T) {
+	const hour = 3600
+	long := strings.Repeat(exchange("", 0)+",", minQuestionsPerPage) + exchange("", 2)
+	paused := exchange("", 0) + "," + exchange("", hour)
+	for _, items := range []string{long, paused} {
+		response := func(fields string) string { return `{"data":{` + fields + `,"items":[` + items + `]}}` }
+		warnings := func(text string, flags ...string) string {
+			return strings.Join(readText(t, text, flags...).Summary.Warnings, "\n")
+		}
+		const warning = "count as one chat"
+		export := response(`"id":"export"`)
+		require.Contains(t, warnings(export), warning+", although they may be unrelated. Add --column chat=chat.id if")
+		require.NotContains(t, warnings(export, "column chat=chat.id"), warning)
+		require.NotContains(t, warnings(export, "column chat="), warning)
+		require.Equal(t, "visit:1", eventsOf(t, readText(t, export, "column chat="))[0].Chat)
+		require.NotContains(t, warnings(response(`"conversation_id":"c"`)), warning)
+		require.NotContains(t, warnings(response(`"id":"c","user_id":"u"`)), warning)
+	}
+	require.Empty(t, readText(t, `{"data":{"id":"c","items":[`+exchange("", 0)+`]}}`).Summary.Warnings)
+}
+
 func TestAPageWithUnknownChatIDsIsRefused(t *testing.T) {
 	text := `{"data":{"id":"p","items":[` + exchange(`"ref":"a",`, 0) + "," + exchange(`"ref":"b",`, 2) + `]}}`
 	_, err := Read(t.Context(), strings.NewReader(text), Options{})
