@@ -87,7 +87,7 @@ pipeline:
             meta topic = match {
               this.event != "flow_started" || $flow.re_match($opening) || $flow.re_match($closing) || $origin.re_match($closing) => "",
               $origin == "" || $origin.re_match($opening) => $flow,
-              $origin.re_match($preliminary) && $origin == $previous && $origin != $parent => $flow,
+              $origin.re_match($preliminary) && $origin != $parent => $flow,
               _ => @known.topic | $flow, # a subflow repeats the topic, in case a new chat has started
             }
 
