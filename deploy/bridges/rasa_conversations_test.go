@@ -107,6 +107,9 @@ func TestRasaTopicIsTheFlowThatTheUserAskedFor(t *testing.T) {
 			ask("authenticate", "regular"), then(rasaUser("1234"), rasaDone("authenticate"), rasaFlow("block_card", "link", "")),
 		}, "block_card"},
 		{"a help flow links without a frame type", [][]object{ask("help", ""), then(rasaDone("help"), rasaFlow("balance", "", ""))}, "balance"},
+		{"a login links to a survey", [][]object{
+			ask("fix_login", "regular"), then(rasaDone("fix_login"), rasaFlow("leave_feedback", "link", "")),
+		}, "fix_login"},
 		{"a login is the subject", [][]object{ask("login", "regular"), then(rasaFlow("send_code", "call", "login"))}, "login"},
 		{"the subject calls a login", [][]object{
 			ask("transfer", "regular"), then(rasaFlow("login", "call", "transfer"), rasaDone("login"), rasaFlow("execute", "call", "transfer")),

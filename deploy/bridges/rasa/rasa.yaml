@@ -71,7 +71,8 @@ pipeline:
             # regular expressions name the flows that come before the subject, and those that come after it.
             let opening = "^(" + $greetings + "|(main_)?menu|chitchat|small_?talk|pattern_.*)(_flow)?$"
             let closing = "^(thanks|thank_you|(.*_)?((good)?bye|hand(off|over))|pattern_(chitchat|completed|customer_satisfaction))(_flow)?$"
-            # These flows are the subject only if they do not link to another flow.
+            # A preliminary flow is the subject, unless it links to a flow other than a follow-up.
+            let follow_up = "feedback|survey|csat|(^|_)rating|^rate_|anything_else"
             let preliminary = "^(help|intro(duction)?|onboarding|(.*_)?(log_?in|sign_?in|auth|(authentica|identifica|verifica)tion)|(authenticate|identify|verify)(_.*)?)(_flow)?$"
             # The origin is the flow that has called this flow or linked to it. Rasa also names a parent if the user
             # interrupts a flow, so the frame type decides, unless it is missing.
@@ -87,7 +88,7 @@ pipeline:
             meta topic = match {
               this.event != "flow_started" || $flow.re_match($opening) || $flow.re_match($closing) || $origin.re_match($closing) => "",
               $origin == "" || $origin.re_match($opening) => $flow,
-              $origin.re_match($preliminary) && $origin != $parent => $flow,
+              $origin.re_match($preliminary) && $origin != $parent && !$flow.re_match($follow_up) => $flow,
               _ => @known.topic | $flow, # a subflow repeats the topic, in case a new chat has started
             }
 
