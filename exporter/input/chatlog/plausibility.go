@@ -199,7 +199,7 @@ func (r resultCheck) checkResponses() {
 	}
 	areLong := r.chats > 0 && r.messages[roleUser] >= minQuestionsPerPage*r.chats
 	if areLong || isMost(r.pausedChats, r.chats) {
-		r.warn("All messages with the same value of %s count as one chat, although they may be unrelated. "+
+		r.warn("Column %s groups the messages into chats, but these chats resemble pages of an export. "+
 			"Add %s if the column identifies the chat, or --column chat= if it identifies an export, a page or a bot.",
 			display(id.name), columnFlag(colChat, id))
 	}

@@ -142,9 +142,9 @@ func TestAResponseThatResemblesAPageGetsAWarning(t *testing.T) {
 		warnings := func(text string, flags ...string) string {
 			return strings.Join(readText(t, text, flags...).Summary.Warnings, "\n")
 		}
-		const warning = "count as one chat"
+		const warning = "resemble pages of an export"
 		export := response(`"id":"export"`)
-		require.Contains(t, warnings(export), warning+", although they may be unrelated. Add --column chat=chat.id if")
+		require.Contains(t, warnings(export), warning+". Add --column chat=chat.id if")
 		require.NotContains(t, warnings(export, "column chat=chat.id"), warning)
 		require.NotContains(t, warnings(export, "column chat="), warning)
 		require.Equal(t, "visit:1", eventsOf(t, readText(t, export, "column chat="))[0].Chat)
