@@ -18,7 +18,7 @@ import (
 )
 
 //go:generate go test -count=1 -run ^TestEveryPanelHasAnID$ -generate .
-//go:generate go run ../cmd/bot-dashboards generate --out ../deploy
+//go:generate go run ../cmd/bot-dashboards generate --output ../deploy
 
 // module describes a KPI module's dashboard and the panels that the module contributes to other
 // dashboards.

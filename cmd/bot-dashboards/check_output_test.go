@@ -104,7 +104,7 @@ func TestBacktestReportsFiringsAndSkippedTime(t *testing.T) {
 	} {
 		api.past.Load(t, time.Minute, series)
 	}
-	cfg, _, err := dashboards.Load(strings.NewReader("rules: {alerts: {BotFallbackRateHigh: {windows: [10m], above: 0.2, for: 3m}}}"))
+	cfg, _, err := dashboards.Load(strings.NewReader("rules: {alerts: {BotFallbackRateHigh: {windows: [10m], above: 0.2, for: 3m, sensitivity: off}}}"))
 	require.NoError(t, err)
 	backtest := func(span time.Duration) (string, error) {
 		var out strings.Builder

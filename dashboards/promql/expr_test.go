@@ -23,7 +23,7 @@ func TestOperatorsGiveTheirTextAndLabels(t *testing.T) {
 		{a.WithLabel(Job, "j"), `label_replace(a, "job", "j", "", "")`, "bot job le"},
 		{a.Without("max", metric.Bot), "max without (bot) (a)", "le"},
 		{a.Quantile(0.5), "histogram_quantile(0.5, a)", "bot"},
-		{a.AddIgnoring(LE, b.Mul(b)), "a + ignoring (le) group_left () b * b", "bot le"},
+		{a.DivIgnoring(LE, b.Mul(b)), "a / ignoring (le) group_left () (b * b)", "bot le"},
 		{a.DivIgnoring(LE, b.Mul(b)), "a / ignoring (le) group_left () (b * b)", "bot le"},
 		{a.MulCopying([]metric.Label{LE}, a, metric.Bot), "a * on (bot) group_left (le) a", "bot le"},
 		{a.DivIgnoring(LE, b.Mul(b)), "a / ignoring (le) group_left () (b * b)", "bot le"},

@@ -7,11 +7,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// AddIgnoring returns e + o, where e has the label l and o does not. Each series of o is added to all
-// series of e that differ from it only in l.
-func (e Expr) AddIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("+", l, o, precAdd) }
-
-// AndIgnoring keeps the series of e that have a match in o, and matches series like [Expr.AddIgnoring].
+// AndIgnoring keeps the series of e that have a match in o, and matches series like [Expr.DivIgnoring].
 func (e Expr) AndIgnoring(l metric.Label, o Expr) Expr {
 	return e.match("and ignoring ("+l.Name+")", o, precAnd, o.labels)
 }
@@ -22,8 +18,11 @@ func (e Expr) CompareOn(op string, o Expr, on ...metric.Label) Expr {
 	return e.match(op+" on ("+strings.Join(names, ", ")+") group_left ()", o, precCompare, names)
 }
 
-// DivIgnoring returns e / o, and matches series like [Expr.AddIgnoring].
-func (e Expr) DivIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("/", l, o, precMul) }
+// DivIgnoring returns e / o, where e has the label l and o does not. Each series of o divides all
+// series of e that differ from it only in l.
+func (e Expr) DivIgnoring(l metric.Label, o Expr) Expr {
+	return e.match("/ ignoring ("+l.Name+") group_left ()", o, precMul, o.labels)
+}
 
 // MulCopying returns e * o for the series that match on the given labels. The result takes the copied labels from o.
 func (e Expr) MulCopying(copied []metric.Label, o Expr, on ...metric.Label) Expr {
@@ -33,8 +32,4 @@ func (e Expr) MulCopying(copied []metric.Label, o Expr, on ...metric.Label) Expr
 	slices.Sort(e.labels)
 	e.labels = slices.Compact(e.labels)
 	return e
-}
-
-func (e Expr) ignoring(op string, l metric.Label, o Expr, prec precedence) Expr {
-	return e.match(op+" ignoring ("+l.Name+") group_left ()", o, prec, o.labels)
 }

@@ -24,7 +24,6 @@ type Alert struct {
 
 	KeepFiring Duration
 	OnError    bool // also fire if Grafana cannot query Prometheus
-	Slow       bool // the query is expensive, so Prometheus evaluates the rules of its module less often
 	Labels     map[string]string
 
 	Expr   promql.Expr // the alert fires for each series in the result

@@ -16,20 +16,17 @@ import (
 
 // builder collects the alerting rules.
 type builder struct {
-	given  Config // with the sensitivities as the user wrote them
 	cfg    Config // with the settings resolved that depend on other settings
 	scope  promql.Scope
 	alerts []*Alert
 	limits map[string]Limit // keyed by KPI name
 	errs   []error
-
-	asIfTuned bool // build the rules that only changed settings select, in order to document them
 }
 
 func newBuilder(cfg Config) *builder {
-	resolved := cfg.mapAlerts(Alerts.resolveSensitivity).mapAlerts(Alerts.propagateDisabled)
+	resolved := cfg.mapAlerts(Alerts.propagateDisabled)
 	resolved.markStandalone()
-	return &builder{given: cfg.mapAlerts(Alerts.propagateDisabled), cfg: resolved, scope: cfg.scope(), limits: map[string]Limit{}}
+	return &builder{cfg: resolved, scope: cfg.scope(), limits: map[string]Limit{}}
 }
 
 // AlertRules returns the rules of the enabled alerts. Unlike [Rules], it does not validate cfg.
@@ -57,9 +54,6 @@ type selection struct {
 // add builds the rules of each alert once with the general settings, and once for each override that changes them.
 func (b *builder) add(specs ...alertSpec) {
 	for _, spec := range specs {
-		if spec.addRules == nil { // the alert has been removed
-			continue
-		}
 		selections := b.selections(spec)
 		for i := range selections {
 			sel := selections[i]
@@ -100,12 +94,12 @@ func (b *builder) selections(spec alertSpec) []selection {
 }
 
 // overrideOrder returns the indexes of the overrides in their order of precedence for an alert. An
-// override can also change an alert's sensitivity by tuning another alert. That must not hide a
+// override can also change an alert by switching off the alert on its cause. That must not hide a
 // later override that configures the alert itself.
 func (b *builder) overrideOrder(key string) []int {
 	var direct, indirect []int
-	general := b.given.Alerts[key]
-	for i, o := range b.given.Overrides {
+	general := b.cfg.Alerts[key]
+	for i, o := range b.cfg.Overrides {
 		if sameValues(o.Alerts[key], general) {
 			indirect = append(indirect, i)
 		} else {

@@ -48,14 +48,11 @@ func (i incidentAlert) worsenings(scope promql.Scope) promql.Expr {
 
 // rule completes a with the rule's query and texts.
 func (i incidentAlert) rule(sel selection, a Alert) Alert {
-	if a.Settings == nil {
-		a.Settings = sel.settings
-	}
 	a.Module = moduleOfBaseline(i.baseline)
 	a.Threshold = i.problem
 	gauges := i.series(sel.scope, collectors.BaselineDeviation).Each()
 	subject := sel.perBot(i.baseline.Per...)
-	switch common := a.Settings.common(); {
+	switch common := sel.settings.common(); {
 	case len(i.baseline.Causes) == 0:
 	case common.Standalone || common.Severity == critical:
 		gauges = i.series(sel.scope, collectors.IncidentExplained).Each().Where(">", 0).Or(gauges)

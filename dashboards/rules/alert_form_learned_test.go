@@ -124,12 +124,13 @@ func TestExplainedIncidentFiresIfTheAlertIsCriticalOrItsCauseIsOff(t *testing.T)
 	h := firingCase{interval: "1m", series: `bot_baseline_deviation{kpi="fallback"} 0x9; bot_incident_explained_deviation{kpi="fallback"} 3x9`}.history(t)
 	for config, want := range map[string]string{
 		"{}": "",
-		forAllBots(fallbacks, "severity: critical, sensitivity: normal"):                                           "critical",
-		forAllBots(llmErrors, "disabled: true"):                                                                    "warning",
-		forAllBots(llmErrors, "severity: info"):                                                                    "warning",
-		forAllBots(llmErrors, "above: 0.9"):                                                                        "warning",
-		forShop(llmErrors, "disabled: true"):                                                                       "",
-		"overrides: [" + causeOff + "]":                                                                            "warning",
+		forAllBots(fallbacks, "severity: critical"): "critical",
+		forAllBots(llmErrors, "disabled: true"):     "warning",
+		forAllBots(llmErrors, "severity: info"):     "warning",
+		forAllBots(llmErrors, "sensitivity: off"):   "warning",
+		forAllBots(llmErrors, "above: 0.9"):         "",
+		forShop(llmErrors, "disabled: true"):        "",
+		"overrides: [" + causeOff + "]":             "warning",
 		"overrides: [{channel: c & d, alerts: {" + fallbacks + ": {severity: info}}}, " + causeOff + "]":           "info",
 		forAllBots(llmErrors, "disabled: true") + strings.Replace("overrides: ["+causeOff+"]", "true", "false", 1): "",
 	} {
@@ -152,10 +153,13 @@ func TestSettingsDecideWhichRulesFire(t *testing.T) {
 		{0.6, 0.6, "severity: info", ""},
 		{0.6, 0.6, "sensitivity: low", ""},
 		{0.6, 0.6, "sensitivity: off", "1h warning, 1d warning"},
-		{0.6, 0.9, "above: 0.4, sensitivity: normal", "fixed warning, learned warning"},
-		{0.05, 0.15, "severity: critical", "learned warning"},
-		{0.05, 0.4, "severity: critical", "learned warning, fixed critical"},
-		{0.05, 0.4, "severity: critical, sensitivity: normal", "learned critical"},
+		{0.6, 0.9, "above: 0.4", "fixed warning, learned warning"},
+		{0.1, 0.4, "above: 0.6", "learned warning"},
+		{0.1, 0.4, "above: 0.6, sensitivity: off", ""},
+		{0.05, 0.15, "severity: critical", "learned critical"},
+		{0.05, 0.4, "severity: critical", "learned critical"},
+		{0.05, 0.15, "severity: critical, sensitivity: off", ""},
+		{0.05, 0.4, "severity: critical, sensitivity: off", "1h critical"},
 	}) {
 		t.Run(fmt.Sprint(c), func(t *testing.T) {
 			h := handoverBot(t, "a", 400, c.usual, phase{8, 400, c.now})
@@ -182,7 +186,7 @@ func TestIncidentResolvesAfterAWeekWithoutObservations(t *testing.T) {
 func TestFixedThresholdFiresOnceWhileTheRateHoversAroundIt(t *testing.T) {
 	hovering := slices.Repeat([]phase{{2, 400, 0.42}, {2, 400, 0.37}}, 4)
 	h := handoverBot(t, "a", 400, 0.39, append(hovering, phase{8, 400, 0.2})...)
-	alerts := h.afterOnset(t, forAllBots(handoverAlert, "above: 0.4, sensitivity: normal"), 24)
+	alerts := h.afterOnset(t, forAllBots(handoverAlert, "above: 0.4"), 24)
 	require.Equal(t, "fixed warning", kindsOf(alerts))
 	assert.InDelta(t, 16+2, hoursAfterOnset(alerts[0].Until), 2)
 }
@@ -210,12 +214,12 @@ func TestEveryAlertingRuleHasACommentWithItsCondition(t *testing.T) {
 }
 
 func TestCriticalAlertResolvesWithinHoursAlthoughTheUsualRateIsNearItsThreshold(t *testing.T) {
-	h := handoverBot(t, "a", 60, 0.27, phase{1, 60, 0.8}, phase{11, 60, 0.27})
-	alerts := h.afterOnset(t, forAllBots(handoverAlert, "severity: critical"), 12)
-	require.Contains(t, kindsOf(alerts), "fixed critical")
-	for _, a := range alerts {
-		if a.Labels.Get("severity") == critical {
-			assert.Less(t, hoursAfterOnset(a.Until), 5.0)
+	for rate, want := range map[float64]string{0.35: "fixed critical", 0.8: "learned critical"} {
+		h := handoverBot(t, "a", 60, 0.27, phase{1, 60, rate}, phase{11, 60, 0.27})
+		alerts := h.afterOnset(t, forAllBots(handoverAlert, "severity: critical"), 12)
+		require.Contains(t, kindsOf(alerts), want)
+		for _, a := range alerts {
+			assert.Less(t, hoursAfterOnset(a.Until), 5.0, want)
 		}
 	}
 }

@@ -24,10 +24,10 @@ func TestOnlyTheDefaultHandoverThresholdAllowsForChance(t *testing.T) {
 		{160, 47.5, "", ""},
 		{160, 49, "", "fixed warning"},
 		{54, 18, "above: 0.3", "fixed warning"},
-		{54, 18, "above: 0.31, sensitivity: normal", "fixed warning"},
-		{54, 18, "min_count: 51, sensitivity: normal", "fixed warning"},
+		{54, 18, "above: 0.31", "fixed warning"},
+		{54, 18, "min_count: 51", "fixed warning"},
 		{54, 18, "severity: critical", "fixed critical"},
-		{54, 18, "sensitivity: off", "1h warning, last week warning"},
+		{54, 18, "sensitivity: off", "1h warning"},
 	} {
 		t.Run(fmt.Sprint(c), func(t *testing.T) {
 			// A day without handovers keeps the 1d window below the threshold.
@@ -46,7 +46,7 @@ func TestDefaultHandoverThresholdOfADayNeedsOnlyItsRate(t *testing.T) {
 
 // The rule for a threshold that the user has set is longer than the default rule. Each case needs one of its extra clauses.
 func TestOwnThresholdFollowsTheRateClosely(t *testing.T) {
-	config := forAllBots(handoverAlert, "above: 0.4, sensitivity: normal")
+	config := forAllBots(handoverAlert, "above: 0.4")
 
 	t.Run("leaves an incident to the learned rule", func(t *testing.T) {
 		h := handoverBot(t, "a", 400, 0.1, phase{8, 400, 0.6})

@@ -45,22 +45,10 @@ func (sel selection) count(c collectors.Count, w, ago Duration, per ...metric.La
 	return sel.scope.Count(c, w.window(), before, groupLabels(sel.perInstallation(), c, per)...)
 }
 
-func (sel selection) ratio(k collectors.KPI, w, ago Duration, per ...metric.Label) promql.Expr {
-	return sel.count(k.Numerator, w, ago, per...).Div(sel.count(k.Denominator, w, ago, per...))
-}
-
 // withMinCount keeps an alert from firing on too few events. It keeps only the series for which the
 // given count reaches minCount in the window.
-func (sel selection) withMinCount(e promql.Expr, c collectors.Count, w, ago Duration, minCount float64, per ...metric.Label) promql.Expr {
-	return e.And(sel.count(c, w, ago, per...).Where(">=", minCount))
-}
-
-// withMinCountInBoth is like withMinCount for alerts that compare two periods. The KPI's
-// denominator must reach minCount both in the current window and in the baseline window just before
-// it.
-func (sel selection) withMinCountInBoth(e promql.Expr, k collectors.KPI, w, before Duration,
-	minCount float64, per ...metric.Label) promql.Expr {
-	return sel.withMinCount(sel.withMinCount(e, k.Denominator, w, 0, minCount, per...), k.Denominator, before, w, minCount, per...)
+func (sel selection) withMinCount(e promql.Expr, c collectors.Count, w, ago Duration, minCount float64) promql.Expr {
+	return e.And(sel.count(c, w, ago).Where(">=", minCount))
 }
 
 // existedAgo returns a query that has a result if the count's series already existed the given time

@@ -64,18 +64,18 @@ func TestAlertsAndTheirFactsSurviveAnExternalCluster(t *testing.T) {
 
 	alerts := h.evaluateFile(t, file, onset, onset+6*time.Hour, coarseStep)
 
-	require.Equal(t, "learned warning, fixed critical", kindsOf(alerts))
+	require.Equal(t, "learned critical", kindsOf(alerts))
 	assert.Contains(t, alerts[0].Annotation(t, "summary", afterEpoch(onset+5*time.Hour)), "1000 of 2000 chats")
 	assert.NotContains(t, alerts[0].Annotation(t, "dashboard_url", alerts[0].From), "from=now")
 }
 
 func TestAlertOfOneClusterDoesNotSpreadToUnlabeledSeries(t *testing.T) {
-	broken := handoverBot(t, "a", 40, 0.1, phase{6, 40, 0.5}).withExporter().labeled("cluster", "remote")
+	broken := handoverBot(t, "a", 40, 0.5, phase{6, 40, 0.5}).withExporter().labeled("cluster", "remote")
 	healthy := handoverBot(t, "a", 40, 0.1).withExporter()
 
 	alerts := history{slices.Concat(broken.History, healthy.History)}.afterOnset(t, "alerts: {"+handoverAlert+": {severity: critical}}", 6)
 
-	require.NotEmpty(t, alerts)
+	require.Equal(t, "fixed critical", kindsOf(alerts))
 	for _, a := range alerts {
 		assert.Equal(t, "remote", a.Labels.Get("cluster"))
 	}

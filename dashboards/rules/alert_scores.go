@@ -37,32 +37,14 @@ func (sel selection) csatLow(s Score) {
 	})
 }
 
-// csatDropped adds the rules for BotCSATDropped.
-func (sel selection) csatDropped(s ScoreDrop) {
-	const meaning = "The average rating in customer satisfaction (CSAT) surveys is lower than usual."
+// csatDropped adds the rule for BotCSATDropped.
+func (sel selection) csatDropped(Unusual) {
 	sel.recordLimit(collectors.AverageCSAT, 0, 0, 0)
-	csat := collectors.AverageFirstScore
-	fall := sel.ratio(csat, s.Window, s.Window).Sub(sel.ratio(csat, s.Window, 0)).Where(">", s.Points)
-	if s.enabled() {
-		sel.addAlert(incidentAlert{
-			baseline: collectors.CSATBaseline, prefix: botChannelPrefix,
-			problem: "the average CSAT rating is lower than usual", sample: "CSAT ratings",
-		}.rule(sel, Alert{Meaning: meaning}))
-		if !isTuned(s, sel.spec.defaults) {
-			return
-		}
+	incident := incidentAlert{
+		baseline: collectors.CSATBaseline, prefix: botChannelPrefix,
+		problem: "the average CSAT rating is lower than usual", sample: "CSAT ratings",
 	}
-	sel.addAlert(Alert{
-		Expr: sel.withMinCountInBoth(fall, csat, s.Window, s.Window, s.MinCount), period: s.Window,
-		Summary: botChannelPrefix + "the average CSAT rating fell by {{ $value | printf \"%.2f\" }} points (threshold " +
-			"{points}).",
-		Description: "In the last {window:words}, the average customer satisfaction (CSAT) rating of " + botChannelText +
-			" was {{ $value | printf \"%.2f\" }} points lower than in the previous {window:words}. Ratings range " +
-			"from 1 to 5.",
-		Meaning: meaning,
-		Threshold: "the average CSAT rating in the last {window} is more than {points} points lower than in the {window} " +
-			"before. Each period must have at least {min_count} ratings",
-	})
+	sel.addAlert(incident.rule(sel, Alert{Meaning: "The average rating in customer satisfaction (CSAT) surveys is lower than usual."}))
 }
 
 // responseCollapsed adds the rule for BotCSATResponseCollapsed.
@@ -71,8 +53,10 @@ func (sel selection) responseCollapsed(s ResponseDrop) {
 	sel.recordLimit(rate, 0, 0, 0)
 	answered := sel.scope.ZeroIfMissing(rate, sel.count(rate.Numerator, s.Before, s.Window), s.Before.window(), sel.perBot()...)
 	limit := promql.Number(s.Factor).Mul(answered).Div(sel.count(rate.Denominator, s.Before, s.Window))
-	low := sel.ratio(rate, s.Window, 0).Compare("<", limit)
-	low = sel.withMinCountInBoth(low, rate, s.Window, s.Before, s.MinCount)
+	current := sel.count(rate.Numerator, s.Window, 0).Div(sel.count(rate.Denominator, s.Window, 0))
+	low := current.Compare("<", limit)
+	low = sel.withMinCount(low, rate.Denominator, s.Window, 0, s.MinCount)
+	low = sel.withMinCount(low, rate.Denominator, s.Before, s.Window, s.MinCount)
 	if !s.Standalone {
 		low = sel.unlessExempt(low, collectors.RatingsBaseline)
 	}
@@ -88,33 +72,15 @@ func (sel selection) responseCollapsed(s ResponseDrop) {
 	})
 }
 
-// gradeChanged adds the rules for BotEvaluationScoreDropped.
-func (sel selection) gradeChanged(s GradeChange) {
-	const (
-		meaning     = "An evaluator (a person or program that scores the bot's responses) gives clearly different scores than before."
-		explanation = " Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses " +
-			"changed, or the evaluator now scores them differently."
-	)
-	score := collectors.AverageEvaluationScore
-	evaluator := collectors.Evaluator
-	current := sel.ratio(score, s.Window, 0, evaluator)
-	if s.enabled() {
-		sel.addAlert(incidentAlert{
-			baseline: collectors.EvaluationBaseline, prefix: "Evaluator {{ $labels.evaluator }} of " + botChannelText + ": ",
-			problem: "the average score is higher or lower than usual", sample: "scores",
-		}.rule(sel, Alert{Meaning: meaning, Description: explanation}))
-		if !isTuned(s, sel.spec.defaults) {
-			return
-		}
+// gradeChanged adds the rule for BotEvaluationScoreDropped.
+func (sel selection) gradeChanged(Unusual) {
+	incident := incidentAlert{
+		baseline: collectors.EvaluationBaseline, prefix: "Evaluator {{ $labels.evaluator }} of " + botChannelText + ": ",
+		problem: "the average score is higher or lower than usual", sample: "scores",
 	}
-	low := current.Compare("<", sel.ratio(score, s.Before, s.Window, evaluator).Sub(promql.Number(s.Points)))
-	sel.addAlert(Alert{
-		Expr: sel.withMinCountInBoth(low, score, s.Window, s.Before, s.MinCount, evaluator), period: s.Window,
-		Summary: botChannelPrefix + "the average score from evaluator {{ $labels.evaluator }} fell by more than {points}, to " +
-			"{{ $value | printf \"%.2f\" }}.",
-		Description: "The alert compares the last {window:words} with an earlier period of {before:amount}." + explanation,
-		Meaning:     meaning,
-		Threshold: "the average score in the last {window} is more than {points} lower than in the {before} before. Each " +
-			"period must have at least {min_count} scores",
-	})
+	sel.addAlert(incident.rule(sel, Alert{
+		Meaning: "An evaluator (a person or program that scores the bot's responses) gives clearly different scores than before.",
+		Description: " Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses " +
+			"changed, or the evaluator now scores them differently.",
+	}))
 }

@@ -195,28 +195,3 @@ func TestSegmentAlertFiresOnlyForTheBrokenSegment(t *testing.T) {
 		}
 	}
 }
-
-func TestSegmentAlertReportsTheEarlierRateOfItsOwnSegment(t *testing.T) {
-	cfg, err := decodeConfig(`{replica_labels: [instance], overrides: [{bot: b, alerts: {BotSegmentUnhealthy: {windows: [2h]}}}]}`)
-	require.NoError(t, err)
-	var h history
-	for _, replica := range []string{"a", "b"} {
-		for series, values := range map[string]string{
-			`segment="a \"100%\"",outcome="contained"`: "0+90x192 17345+65x20", `segment="a \"100%\"",outcome="escalated"`: "0+10x192 1955+35x20",
-			`segment="other",outcome="contained"`: "0+50x213", `segment="other",outcome="escalated"`: "0+50x213",
-		} {
-			h.Load(t, time.Hour, fmt.Sprintf(`bot_segment_chats_total{job="j",instance=%q,bot="b",channel="web",%s} %s`, replica, series, values))
-		}
-	}
-	var messages []string
-	for _, a := range AlertRules(cfg) {
-		if a.Name == "BotSegmentUnhealthy" {
-			for _, s := range h.At(t, a.expr, time.Unix(0, 0).Add(210*time.Hour)) {
-				messages = append(messages, h.expandAnnotation(t, a.prometheusRule(cfg).Annotations["description"], s))
-			}
-		}
-	}
-	require.Equal(t, []string{`In the last 2 hours, 35% of the engaged chats of segment a "100%" had a handover. That is far more than usual ` +
-		`for this segment. In the week before, the rate was 10%. To find the cause, run: ` +
-		`bot-exporter why BotSegmentUnhealthy --bot=b --channel=web --segment=a+%22100%25%22 --from=4h`}, messages)
-}

@@ -122,34 +122,28 @@ func TestHolidayMutesAnAlertOnlyUntilItsEffectsAreOver(t *testing.T) {
 	const (
 		ratings   = `bot_baseline_deviation{kpi="ratings",direction="down"} 0x29 `
 		usualFrom = `; bot_silence_usual_hourly_messages{onset="any"} 0x55 100x20; ` + userMessages + "1000x80" // users are due at 08:00
-		fewer     = `bot_baseline_expected_total{kpi="handover"} 0+10x80; bot_baseline_observed_total{kpi="handover"} 0+10x30 300x50`
-		stopped   = `bot_chats_started_total 0+100x220; bot_handover_chats_total 0+10x176 1760x44`
 		never     = Duration(0)
 	)
 	for name, c := range map[string]struct {
-		alert, settings, series string
-		step, until, firesAt    Duration
+		alert, series        string
+		step, until, firesAt Duration
 	}{
 		// The deviation must reach 1.2 times its value at the end of the holiday, plus 0.5.
-		"a few more events are missing":     {"BotEventsMissing", "", ratings + "1.5x19 2.25x9", hour, 54 * hour, never},
-		"clearly more events are missing":   {"BotEventsMissing", "", ratings + "1.5x19 2.35x9", hour, 54 * hour, 50 * hour},
-		"a slight incident on the holiday":  {"BotEventsMissing", "", ratings + "1.1x19 1.5x9", hour, 54 * hour, never},
-		"no incident on the holiday":        {"BotEventsMissing", "", ratings + "0.9x17 1.5x9", hour, 54 * hour, 48 * hour},
-		"the incident weakens":              {"BotEventsMissing", "", ratings + "2x19 1.1x1 2x9", hour, 54 * hour, never},
-		"a new incident follows":            {"BotEventsMissing", "", ratings + "2x19 0.9x1 2x9", hour, 54 * hour, 52 * hour},
-		"the incident lasts four more days": {"BotEventsMissing", "", ratings + "2x120", hour, 146 * hour, 144 * hour},
+		"a few more events are missing":     {"BotEventsMissing", ratings + "1.5x19 2.25x9", hour, 54 * hour, never},
+		"clearly more events are missing":   {"BotEventsMissing", ratings + "1.5x19 2.35x9", hour, 54 * hour, 50 * hour},
+		"a slight incident on the holiday":  {"BotEventsMissing", ratings + "1.1x19 1.5x9", hour, 54 * hour, never},
+		"no incident on the holiday":        {"BotEventsMissing", ratings + "0.9x17 1.5x9", hour, 54 * hour, 48 * hour},
+		"the incident weakens":              {"BotEventsMissing", ratings + "2x19 1.1x1 2x9", hour, 54 * hour, never},
+		"a new incident follows":            {"BotEventsMissing", ratings + "2x19 0.9x1 2x9", hour, 54 * hour, 52 * hour},
+		"the incident lasts four more days": {"BotEventsMissing", ratings + "2x120", hour, 146 * hour, 144 * hour},
 
 		// A silence of over 12 hours is muted until noon.
-		"silent since 19:00": {"BotTrafficStopped", "", "bot_silence_seconds 0x42 0+3600x30" + usualFrom, hour, 62 * hour, 60 * hour},
-		"silent since 21:00": {"BotTrafficStopped", "", "bot_silence_seconds 0x44 0+3600x30" + usualFrom, hour, 57 * hour, 56 * hour},
-
-		// A rule is muted while its window reaches into the holiday. The second rule then waits for 15 minutes.
-		"fewer handovers than usual":     {fellAlert, "factor: 0.33", fewer, hour, 74 * hour, 72 * hour},
-		"fewer handovers than yesterday": {fellAlert, "factor: 0.5", stopped, 15 * minute, 51 * hour, 50*hour + 15*minute},
+		"silent since 19:00": {"BotTrafficStopped", "bot_silence_seconds 0x42 0+3600x30" + usualFrom, hour, 62 * hour, 60 * hour},
+		"silent since 21:00": {"BotTrafficStopped", "bot_silence_seconds 0x44 0+3600x30" + usualFrom, hour, 57 * hour, 56 * hour},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := firingCase{interval: time.Duration(c.step).String(), series: c.series}.history(t)
-			rules := rulesNamed(t, c.alert, forAllBots(c.alert, c.settings)+"holidays: [01-02]")
+			rules := rulesNamed(t, c.alert, "holidays: [01-02]")
 			firesAt := never
 			if alerts := h.evaluate(t, rules, 46*time.Hour, time.Duration(c.until), time.Duration(c.step)); len(alerts) > 0 {
 				firesAt = Duration(alerts[0].From.Sub(afterEpoch(0)))

@@ -43,7 +43,8 @@ func TestWhyCommandStartsWithTheAlertsPeriod(t *testing.T) {
 		"an exporter without incidents":    {tool, "{}", "", ""},
 		"a short window":                   {"BotAnswersSlow", "{}", "", " --from=3h"},
 		"a long window":                    {"BotAnswersSlow", `{alerts: {BotAnswersSlow: {window: 4h}}}`, "", " --from=8h"},
-		"the longest of several windows":   {"BotFallbackRateHigh", `{alerts: {BotFallbackRateHigh: {windows: [1h, 6h]}}}`, "", " --from=12h"},
+		"the longest of several windows":   {"BotFallbackRateHigh", `{alerts: {BotFallbackRateHigh: {windows: [1h, 12h]}}}`, "", " --from=12h"},
+		"a threshold alone":                {"BotFallbackRateHigh", `{alerts: {BotFallbackRateHigh: {windows: [1h, 6h], sensitivity: off}}}`, "", " --from=12h"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := firingCase{interval: "1m", series: c.series}.history(t)

@@ -10,21 +10,35 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// releasedWindows has the window labels that release 0.5.0 gave to the rules of each alert that now has a sensitivity.
-var releasedWindows = map[string][]string{
-	"BotHandoverRateHigh": {"1h", "1d", "last week"}, "BotFallbackRateHigh": {"1h"}, "BotChatsAbandoned": {"6h"},
-	"BotSegmentUnhealthy": {"1h", "12h", "3d"}, "BotNegativeFeedbackHigh": {"1d"}, "BotCSATDropped": {""},
-	"BotModelErrorsHigh": {"15m", "6h"}, "BotToolErrorsHigh": {"1h"}, "BotEvaluationScoreDropped": {""},
-}
-
 // forEachAdaptiveAlert runs a subtest for each alert that has a sensitivity.
 func forEachAdaptiveAlert(t *testing.T, test func(t *testing.T, name string)) {
 	t.Helper()
 	for _, r := range alertSpecs() {
-		if _, ok := r.defaults.(adaptiveSettings); ok {
+		if sensitivityOf(r.defaults) != "" {
 			t.Run(r.key, func(t *testing.T) { test(t, r.key) })
 		}
 	}
+}
+
+// forEachRateAlert runs a subtest for each alert that has both a sensitivity and a fixed threshold.
+func forEachRateAlert(t *testing.T, test func(t *testing.T, name string, defaults Rate)) {
+	t.Helper()
+	for _, r := range alertSpecs() {
+		if defaults, ok := r.defaults.(Rate); ok {
+			t.Run(r.key, func(t *testing.T) { test(t, r.key, defaults) })
+		}
+	}
+}
+
+// withoutUsualValues returns the default settings with the sensitivity "off" wherever it is valid.
+func withoutUsualValues() Config {
+	cfg := Defaults()
+	for key, s := range cfg.Alerts {
+		if _, ok := s.(Rate); ok {
+			cfg.Alerts.set(key, "Sensitivity", sensitivityOff)
+		}
+	}
+	return cfg
 }
 
 // rulesNamed returns the rules that fire under an alert's name with the given configuration.
@@ -95,81 +109,40 @@ func tunings(key string) (list []string) {
 	return list
 }
 
-// windowsAfter returns the windows that release 0.5.0 has for an alert after one of its tunings.
-func windowsAfter(name, tuning string) []string {
-	if !strings.HasPrefix(tuning, "windows:") {
-		return releasedWindows[name]
-	}
-	if name == "BotHandoverRateHigh" {
-		return []string{"2h", "5h", "last week"}
-	}
-	return []string{"2h", "5h"}
-}
-
-// A user who changed a threshold, a minimum count or a window chose it for the rules of release 0.5.0.
-func TestTunedAlertsKeepTheirRules(t *testing.T) {
-	forEachAdaptiveAlert(t, func(t *testing.T, name string) {
+func TestThresholdChangesOnlyTheFixedRule(t *testing.T) {
+	defaults := rulesByKey(t, "{}")
+	forEachRateAlert(t, func(t *testing.T, name string, _ Rate) {
 		untuned := rulesNamed(t, name, "{}")
-		require.NotEmpty(t, tunings(name))
+		require.Len(t, tunings(name), 3)
 		for _, tuning := range tunings(name) {
-			tuned := rulesNamed(t, name, forAllBots(name, tuning))
-			require.Equal(t, windowsAfter(name, tuning), windowsOf(tuned), tuning)
-			require.Equal(t, queriesOf(rulesNamed(t, name, forAllBots(name, tuning+", sensitivity: off"))), queriesOf(tuned), tuning)
+			config := forAllBots(name, tuning)
+			tuned := rulesNamed(t, name, config)
+			require.Equal(t, []string{learned, fixed}, windowsOf(tuned), tuning)
+			require.Equal(t, untuned[0].prometheusRule(Defaults()), tuned[0].prometheusRule(Defaults()), tuning)
+			require.NotEqual(t, untuned[1].expr, tuned[1].expr, tuning)
+			require.Equal(t, []string{name}, changedAlerts(defaults, rulesByKey(t, config)), tuning)
 
 			overridden := rulesNamed(t, name, forShop(name, tuning))
-			require.Equal(t, windowsAfter(name, tuning), windowsOf(rulesOfShop(overridden)), "%s for one bot", tuning)
-			require.Equal(t, windowsOf(untuned), windowsOf(rulesOfOtherBots(overridden)), "%s for another bot", tuning)
-
-			inherited := rulesNamed(t, name, forAllBots(name, tuning)+forShop(name, "severity: info"))
-			require.Equal(t, windowsAfter(name, tuning), windowsOf(rulesOfShop(inherited)), "%s inherited by an override", tuning)
+			require.Equal(t, []string{learned, fixed}, windowsOf(rulesOfShop(overridden)), "%s for one bot", tuning)
+			require.Equal(t, []string{learned, fixed}, windowsOf(rulesOfOtherBots(overridden)), "%s for another bot", tuning)
 		}
 	})
 }
 
-// The rules on usual values replace BotHandoverRateAboveLastWeek, so they must respect its settings too.
-func TestTunedComparisonWithLastWeekIsKept(t *testing.T) {
-	const name, key = "BotHandoverRateHigh", "BotHandoverRateAboveLastWeek"
-	untuned := windowsOf(rulesNamed(t, name, "{}"))
-	require.NotContains(t, untuned, "last week")
-	for _, tuning := range append(tunings(key), "severity: critical", "for: 2h") {
-		require.Equal(t, releasedWindows[name], windowsOf(rulesNamed(t, name, forAllBots(key, tuning))), tuning)
-		both := rulesNamed(t, name, fmt.Sprintf("alerts: {%s: {sensitivity: normal}, %s: {%s}}", name, key, tuning))
-		require.Equal(t, []string{learned, fixed, "last week"}, windowsOf(both), tuning)
-		overridden := rulesNamed(t, name, forShop(key, tuning))
-		require.Equal(t, releasedWindows[name], windowsOf(rulesOfShop(overridden)), "%s for one bot", tuning)
-		require.Equal(t, untuned, windowsOf(rulesOfOtherBots(overridden)), "%s for another bot", tuning)
-	}
-}
-
-func TestSensitivityOffKeepsTheReleasedRules(t *testing.T) {
-	forEachAdaptiveAlert(t, func(t *testing.T, name string) {
+func TestSensitivityOffLeavesOnlyTheFixedThreshold(t *testing.T) {
+	forEachRateAlert(t, func(t *testing.T, name string, defaults Rate) {
+		var windows []string
+		for _, w := range defaults.Windows {
+			windows = append(windows, w.String())
+		}
 		off := rulesNamed(t, name, forAllBots(name, "sensitivity: off"))
-		require.Equal(t, releasedWindows[name], windowsOf(off))
-		require.NotEqual(t, queriesOf(rulesNamed(t, name, "{}")), queriesOf(off))
-		require.Equal(t, releasedWindows[name], windowsOf(rulesOfShop(rulesNamed(t, name, forShop(name, "sensitivity: off")))))
-	})
-}
+		require.Equal(t, windows, windowsOf(off))
+		require.NotRegexp(t, "bot_baseline|bot_incident|bot_threshold_applies|7d", queriesOf(off))
+		require.Equal(t, windows, windowsOf(rulesOfShop(rulesNamed(t, name, forShop(name, "sensitivity: off")))))
 
-func TestSensitivityNormalOptsATunedAlertIn(t *testing.T) {
-	forEachAdaptiveAlert(t, func(t *testing.T, name string) {
-		const tuning = "min_count: 77"
-		untuned := rulesNamed(t, name, "{}")
-		require.Equal(t, queriesOf(untuned), queriesOf(rulesNamed(t, name, forAllBots(name, "sensitivity: normal"))))
-
-		optedIn := rulesNamed(t, name, forAllBots(name, tuning+", sensitivity: normal"))
-		want := windowsOf(untuned)
-		if !slices.Contains(want, fixed) { // the setting configures the older comparison
-			want = append(want, releasedWindows[name]...)
-		}
-		require.Equal(t, want, windowsOf(optedIn))
-		require.NotEqual(t, queriesOf(rulesNamed(t, name, forAllBots(name, tuning))), queriesOf(optedIn))
-
-		oneBot := rulesNamed(t, name, forAllBots(name, tuning)+forShop(name, "sensitivity: normal"))
-		require.Equal(t, want, windowsOf(rulesOfShop(oneBot)))
-		require.Equal(t, releasedWindows[name], windowsOf(rulesOfOtherBots(oneBot)))
-
-		inherited := rulesNamed(t, name, forAllBots(name, "sensitivity: normal")+forShop(name, tuning))
-		require.Equal(t, want, windowsOf(rulesOfShop(inherited)))
+		oneBot := rulesNamed(t, name, forAllBots(name, "sensitivity: off")+forShop(name, "sensitivity: normal"))
+		require.Equal(t, []string{learned, fixed}, windowsOf(rulesOfShop(oneBot)))
+		require.Equal(t, windows, windowsOf(rulesOfOtherBots(oneBot)))
 	})
 }
 
@@ -185,13 +158,19 @@ func TestSensitivityLowChangesOnlyTheComparisonWithUsualValues(t *testing.T) {
 
 func TestInvalidSensitivityIsAnError(t *testing.T) {
 	forEachAdaptiveAlert(t, func(t *testing.T, name string) {
-		for _, value := range []string{"high", "false", ""} {
+		values := []string{"auto", "high", "false", ""}
+		expected := "normal, low or off"
+		if _, ok := Defaults().Alerts[name].(Unusual); ok {
+			values = append(values, "off")
+			expected = "normal or low, because this alert has no fixed threshold; to turn it off, set disabled: true"
+		}
+		for _, value := range values {
 			setting := fmt.Sprintf("sensitivity: %q", value)
 			for where, config := range map[string]string{"": forAllBots(name, setting), "overrides[0].": forShop(name, setting)} {
 				cfg, err := decodeConfig(config)
 				require.NoError(t, err)
 				_, _, err = Rules(cfg)
-				require.EqualError(t, err, fmt.Sprintf("%salerts.%s.sensitivity: invalid value %q; expected auto, normal, low or off", where, name, value))
+				require.EqualError(t, err, fmt.Sprintf("%salerts.%s.sensitivity: invalid value %q; expected %s", where, name, value, expected))
 			}
 		}
 	})
@@ -200,7 +179,7 @@ func TestInvalidSensitivityIsAnError(t *testing.T) {
 func TestDisabledSilencesEveryRuleOfAnAlert(t *testing.T) {
 	forEachAdaptiveAlert(t, func(t *testing.T, name string) {
 		untuned := windowsOf(rulesNamed(t, name, "{}"))
-		for _, values := range []string{"disabled: true", "disabled: true, sensitivity: low", "disabled: true, min_count: 77"} {
+		for _, values := range []string{"disabled: true", "disabled: true, sensitivity: low", "disabled: true, for: 7m"} {
 			require.Empty(t, rulesNamed(t, name, forAllBots(name, values)), values)
 			require.Empty(t, rulesNamed(t, name, forAllBots(name, values)+forShop(name, "sensitivity: normal")), values)
 
@@ -214,21 +193,16 @@ func TestDisabledSilencesEveryRuleOfAnAlert(t *testing.T) {
 	})
 }
 
-func TestDisabledAppliesToBothHandoverRateSettings(t *testing.T) {
-	const name, key = "BotHandoverRateHigh", "BotHandoverRateAboveLastWeek"
-	require.Empty(t, rulesNamed(t, name, "alerts: {"+name+": {disabled: true}, "+key+": {factor: 2}}"))
-	require.Empty(t, rulesNamed(t, name, forAllBots(name, "disabled: true")+forShop(key, "factor: 2")))
-	require.Empty(t, rulesOfShop(rulesNamed(t, name, forAllBots(key, "factor: 2")+forShop(name, "disabled: true"))))
-
-	// A user who turned off the comparison with last week does not get it back in another form.
-	fixed := []string{"1h", "1d"}
-	require.Equal(t, fixed, windowsOf(rulesNamed(t, name, forAllBots(key, "disabled: true"))))
-	require.Equal(t, fixed, windowsOf(rulesOfShop(rulesNamed(t, name, forShop(key, "disabled: true")))))
+func TestDisabledAppliesToTheRulesThatHaveTheirOwnSettings(t *testing.T) {
+	const key = "BotHandoverWaitingNow"
+	require.Empty(t, rulesNamed(t, waitLong, "alerts: {"+waitLong+": {disabled: true}, "+key+": {above: 20m}}"))
+	require.Empty(t, rulesNamed(t, waitLong, forAllBots(waitLong, "disabled: true")+forShop(key, "above: 20m")))
+	require.Empty(t, rulesOfShop(rulesNamed(t, waitLong, forAllBots(key, "above: 20m")+forShop(waitLong, "disabled: true"))))
 }
 
 func TestSeverityAndPendingPeriodApplyToEveryRule(t *testing.T) {
 	forEachAdaptiveAlert(t, func(t *testing.T, name string) {
-		const values = "severity: critical, sensitivity: normal, for: 7m"
+		const values = "severity: critical, for: 7m"
 		untuned := windowsOf(rulesNamed(t, name, "{}"))
 		for override, config := range map[string]string{"": forAllBots(name, values), "shop": forShop(name, values)} {
 			alerts := rulesOfShop(rulesNamed(t, name, config))
@@ -243,14 +217,10 @@ func TestSeverityAndPendingPeriodApplyToEveryRule(t *testing.T) {
 	})
 }
 
-// Tuning either handover setting switches the other's comparison off, but is no override of its thresholds.
-func TestTuningOneHandoverSettingDoesNotHideALaterOverrideOfTheOther(t *testing.T) {
-	overrides := [2]string{"BotHandoverRateAboveLastWeek: {factor: 7}", "BotHandoverRateHigh: {above: 0.6}"}
-	thresholds := [2]string{"7 * ", "> 0.6"}
-	for later, threshold := range thresholds {
-		config := fmt.Sprintf("overrides: [{bot: shop, alerts: {%s}}, {channel: voice, alerts: {%s}}]", overrides[1-later], overrides[later])
-		queries := queriesOf(rulesOfShop(rulesNamed(t, "BotHandoverRateHigh", config)))
-		applies := slices.ContainsFunc(queries, func(query string) bool { return strings.Contains(query, threshold) })
-		require.True(t, applies, "no rule for shop on voice has %q with %s", threshold, config)
-	}
+func TestSwitchingOffACauseDoesNotHideALaterOverrideOfItsEffect(t *testing.T) {
+	const config = "overrides: [{bot: shop, alerts: {" + llmErrors + ": {disabled: true}}}, " +
+		"{channel: voice, alerts: {BotHandoverRateHigh: {above: 0.6}}}]"
+	queries := queriesOf(rulesOfShop(rulesNamed(t, "BotHandoverRateHigh", config)))
+	applies := slices.ContainsFunc(queries, func(query string) bool { return strings.Contains(query, "> 0.6") })
+	require.True(t, applies, "no rule for shop on voice has the threshold of the channel")
 }

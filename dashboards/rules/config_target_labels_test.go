@@ -33,8 +33,9 @@ func TestEveryAlertKeepsTheInstallationLabels(t *testing.T) {
 	} {
 		cfg, err := decodeConfig(config)
 		require.NoError(t, err)
-		alerts, err := documentedRules(cfg)
-		require.NoError(t, err)
+		thresholdsOnly := cfg
+		thresholdsOnly.Alerts = withoutUsualValues().Alerts
+		alerts := slices.Concat(AlertRules(cfg.withExampleBudget()), AlertRules(thresholdsOnly))
 		for _, a := range alerts {
 			got := slices.DeleteFunc([]string{"cluster", "env", "namespace"}, func(l string) bool { return !slices.Contains(a.Expr.Labels(), l) })
 			assert.Equal(t, want, strings.Join(got, " "), "%s with %s", a.uid(), config)

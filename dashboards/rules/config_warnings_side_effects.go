@@ -15,12 +15,12 @@ type sideEffect struct {
 // warnAboutSideEffects warns about each side effect once, where the user has written its setting.
 func (c *Config) warnAboutSideEffects(w *Warnings) {
 	inherited := map[string]bool{}
-	for _, effect := range c.Alerts.sideEffects(false) {
+	for _, effect := range c.Alerts.sideEffects() {
 		inherited[effect.setting] = true
 		*w = append(*w, fmt.Sprintf("rules.alerts.%s; %s", effect.setting, effect.advice))
 	}
 	for i, o := range c.Overrides {
-		for _, effect := range o.Alerts.sideEffects(true) {
+		for _, effect := range o.Alerts.sideEffects() {
 			if !inherited[effect.setting] {
 				*w = append(*w, fmt.Sprintf("rules.overrides[%d].alerts.%s; %s", i, effect.setting, effect.advice))
 			}
@@ -28,15 +28,14 @@ func (c *Config) warnAboutSideEffects(w *Warnings) {
 	}
 }
 
-func (a Alerts) sideEffects(inOverride bool) (list []sideEffect) {
-	resolved := a.resolveSensitivity()
+func (a Alerts) sideEffects() (list []sideEffect) {
 	specs := alertSpecs()
 	for _, spec := range specs {
-		s := resolved[spec.key]
+		s := a[spec.key]
 		if s == nil {
 			continue
 		}
-		for _, effect := range []sideEffect{spec.otherKindOfRule(s, inOverride), resolved.substitutesFor(spec.key, specs)} {
+		for _, effect := range []sideEffect{spec.otherKindOfRule(s), a.substitutesFor(spec.key, specs)} {
 			if effect.advice != "" {
 				list = append(list, sideEffect{spec.key + effect.setting, effect.advice})
 			}
@@ -45,57 +44,33 @@ func (a Alerts) sideEffects(inOverride bool) (list []sideEffect) {
 	return list
 }
 
-// otherKindOfRule returns the setting, if any, that gives the alert another kind of rule than it has by default.
-func (spec alertSpec) otherKindOfRule(s settings, inOverride bool) sideEffect {
-	if s.common().Disabled || sensitivityOf(s) == sensitivityOff { // see [Config.warnAboutSensitivities]
+// otherKindOfRule returns the setting, if any, that applies the default threshold to all bots although the user has not changed it.
+func (spec alertSpec) otherKindOfRule(s settings) sideEffect {
+	const effect = "that selects a rule without the exemptions of the default threshold, so the alert can fire more often; "
+	setting, chosen := thresholdOf(s)
+	if setting == "" || s.common().Disabled || sensitivityOf(s) == sensitivityOff {
 		return sideEffect{}
 	}
-	const ownThreshold = "that selects a rule without the exemptions of the default threshold, so the alert can fire more often; "
-	var threshold string
-	var chosen bool
-	var relaxedBy float64
-	switch s := s.(type) {
-	case Rate:
-		defaults, _ := spec.defaults.(Rate)
-		threshold = fmt.Sprint(".above is ", s.Above)
-		chosen = s.Chosen
-		relaxedBy = s.Above - defaults.Above
-	case Score:
-		defaults, _ := spec.defaults.(Score)
-		threshold = fmt.Sprint(".below is ", s.Below)
-		chosen = s.Chosen
-		relaxedBy = defaults.Below - s.Below
-	default:
-		return spec.otherComparison(s)
-	}
+	defaultSetting, _ := thresholdOf(spec.defaults)
 	switch {
-	case chosen && relaxedBy == 0:
-		return sideEffect{threshold, "although it is the default, " + ownThreshold + "remove the setting unless you want that"}
-	case relaxedBy > 0 && !inOverride:
-		return sideEffect{threshold, ownThreshold + "if only some bots need this value, set it in an override"}
+	case chosen && setting == defaultSetting:
+		return sideEffect{setting, "although it is the default, " + effect + "remove the setting unless you want that"}
 	case !chosen && s.common().Severity == critical:
-		return sideEffect{`.severity is "critical"`, ownThreshold + "if a healthy bot is beyond the threshold, give it another one in an override"}
+		return sideEffect{`.severity is "critical"`, effect + "if a healthy bot is beyond the threshold, give it another one in an override"}
 	}
 	return sideEffect{}
 }
 
-// otherComparison is like [alertSpec.otherKindOfRule] for the alerts that have no fixed threshold.
-func (spec alertSpec) otherComparison(s settings) sideEffect {
-	const changed = " has a changed threshold, window or min_count"
-	tuned := isTuned(s, spec.defaults)
-	drop, isDrop := s.(ShareDrop)
-	switch {
-	case isDrop && tuned:
-		return sideEffect{changed, "the alert therefore compares with yesterday and last week instead of the usual value; " +
-			"to keep the usual value, remove those settings"}
-	case drop.Chosen:
-		return sideEffect{fmt.Sprint(".factor is ", drop.Factor), "without this setting, the alert needs a fall to a tenth " +
-			"of the usual rate; remove the setting unless you want alerts on smaller falls"}
-	case tuned && sensitivityOf(s) != "":
-		return sideEffect{changed, "that adds a comparison with the previous period, and does not change the comparison " +
-			"with usual values; to get fewer alerts, set only sensitivity: low"}
+// thresholdOf describes a threshold whose default has exemptions, and reports whether the user wrote it.
+// The text follows the alert's key, and is empty for other alerts.
+func thresholdOf(s settings) (setting string, chosen bool) {
+	switch s := s.(type) {
+	case Rate:
+		return fmt.Sprint(".above is ", s.Above), s.Chosen
+	case Score:
+		return fmt.Sprint(".below is ", s.Below), s.Chosen
 	}
-	return sideEffect{}
+	return "", false
 }
 
 // substitutesFor returns the setting, if any, with which other alerts fire in place of the given alert.

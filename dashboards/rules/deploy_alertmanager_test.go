@@ -126,8 +126,6 @@ func windowClass(window string) int {
 	switch {
 	case window == "now":
 		return 0
-	case window == "last week":
-		return 4
 	case d > 0 && time.Duration(d) < 20*time.Minute:
 		return 1
 	case time.Duration(d) <= time.Hour:
@@ -145,16 +143,15 @@ const pagingAlerts = `bot-events-all-rejected bot-events-lost bot-exporter-down 
 
 // routingConfigs returns the default settings, and settings that change the severities or the number of rules.
 func routingConfigs() map[string]Config {
-	configs := map[string]Config{"default": Defaults(), "critical": Defaults(), "sensitivity off": Defaults()}
+	configs := map[string]Config{"default": Defaults(), "critical": Defaults(), "sensitivity off": withoutUsualValues()}
 	for key, s := range Defaults().Alerts {
-		if _, ok := s.(adaptiveSettings); ok {
+		if sensitivityOf(s) != "" {
 			configs["critical"].Alerts.set(key, "Severity", critical)
-			configs["sensitivity off"].Alerts.set(key, "Sensitivity", sensitivityOff)
 		}
 	}
 	configs["critical"].Alerts.set("BotCSATLow", "Severity", critical)
 	configs["mixed"] = Defaults()
-	for _, key := range []string{"BotHandoverWaitLong", "BotHandoverRateAboveLastWeek", "BotSegmentUnhealthy"} {
+	for _, key := range []string{"BotHandoverWaitLong", "BotSegmentUnhealthy"} {
 		configs["mixed"].Alerts.set(key, "Severity", critical)
 	}
 	configs["mixed"].Alerts.set("BotHandoverWaitingNow", "Severity", info)
@@ -260,16 +257,8 @@ func TestAlertmanagerAnnouncesEveryAlertWithin35MinutesExceptOnSegments(t *testi
 	}
 }
 
-func TestAlertmanagerInhibitsTheWindowsOfRelease060(t *testing.T) {
-	incident := map[string]string{"alertname": "BotFallbackRateHigh", "module": "chats", "severity": warning, "window": "now"}
-	window := map[string]string{"alertname": "BotFallbackRateHigh", "module": "chats", "severity": warning, "window": "30m", "baseline": "usual"}
-	config := shippedAlertmanagerConfig(t)
-	require.True(t, config.inhibits(incident, window))
-	require.False(t, config.inhibits(window, incident))
-}
-
-var llmOutageEffects = strings.Fields(`BotAnswersSlow BotChatsAbandoned BotCSATDropped BotEvaluationScoreDropped BotFallbackRateHigh
-	BotHandoverFell BotHandoverRateHigh BotHandoverUnanswered BotHandoverWaitLong BotNegativeFeedbackHigh BotSegmentUnhealthy BotSilent`)
+var llmOutageEffects = strings.Fields(`BotAnswersSlow BotChatsAbandoned BotFallbackRateHigh BotHandoverRateHigh BotHandoverUnanswered
+	BotHandoverWaitLong BotNegativeFeedbackHigh BotSilent`)
 
 var exporterOutages = []string{"BotExporterDown", "BotExporterNotReady", "BotExporterLagging", "BotStreamIdentityBroken"}
 
@@ -289,7 +278,7 @@ func shouldInhibit(source, target map[string]string) bool {
 	case slices.Contains(exporterOutages, name):
 		return target["module"] != "exporter"
 	case slices.Contains(botWide[target["outcome"]], name):
-		return target["baseline"] != learned || target["severity"] == critical || name == "BotSilent"
+		return target["severity"] == critical || name == "BotSilent"
 	case name == "BotModelErrorsHigh" && slices.Contains(llmOutageEffects, target["alertname"]):
 		return target["severity"] != critical && target["baseline"] != learned && !isIdleDesk(target)
 	case slices.Contains(causes[target["alertname"]], name):

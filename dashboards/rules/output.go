@@ -92,11 +92,7 @@ func Generate(cfg Config) (map[string][]byte, error) {
 		return nil, fmt.Errorf("failed to generate %s: %w", operatorFile, err)
 	}
 	w.yaml(grafanaFile, fmt.Sprintf(generatedHeader, "../../../prometheus/"), grafanaProvisioning(cfg, alerts))
-	documentedAlerts, err := documentedRules(cfg)
-	if err != nil {
-		return nil, fmt.Errorf("rules: %w", err)
-	}
-	settings, err := documentedConfig(cfg, documentedAlerts)
+	settings, err := documentedConfig(cfg)
 	if err != nil {
 		return nil, fmt.Errorf("failed to generate %s: %w", thresholdsFile, err)
 	}

@@ -27,8 +27,8 @@ func definitions(t *testing.T, cfg Config) (lines []string) {
 		r := a.prometheusRule(cfg)
 		uid := a.uid()
 		add("%s: %s", uid, r.Expr)
-		add("%s: %s %v, for %q, keeps firing %q, slow %v, on error %s",
-			uid, r.Alert, r.Labels, r.For, r.KeepFiringFor, a.Slow, a.grafanaRule(cfg).ExecErrState)
+		add("%s: %s %v, for %q, keeps firing %q, on error %s",
+			uid, r.Alert, r.Labels, r.For, r.KeepFiringFor, a.grafanaRule(cfg).ExecErrState)
 		add("%s fires if %s", uid, a.Threshold)
 		for _, name := range slices.Sorted(maps.Keys(r.Annotations)) {
 			add("%s %s: %s", uid, name, r.Annotations[name])
@@ -59,9 +59,11 @@ func tunedConfig(sensitivity string) Config {
 					unit = day
 				}
 				cfg.Alerts.set(key, f.Name, value+Duration(i)*unit)
-			case Adaptive:
-				cfg.Alerts.set(key, "Sensitivity", sensitivity)
 			}
+		}
+		_, hasThreshold := s.(Rate)
+		if hasThreshold || sensitivityOf(s) != "" && sensitivity != sensitivityOff {
+			cfg.Alerts.set(key, "Sensitivity", sensitivity)
 		}
 	}
 	return cfg
@@ -88,12 +90,6 @@ overrides:
 - {bot: shop, alerts: {BotCSATLow: {below: 2.3}, BotToolErrorsHigh: {sensitivity: low}}}
 `)
 	require.NoError(t, err)
-	off := Defaults()
-	for key, s := range off.Alerts {
-		if _, ok := s.(adaptiveSettings); ok {
-			off.Alerts.set(key, "Sensitivity", sensitivityOff)
-		}
-	}
 	replicas := tunedConfig(sensitivityLow)
 	replicas.Selector = `env="a"`
 	replicas.Replicas = []string{"pod", "node"}
@@ -104,7 +100,7 @@ overrides:
 		name string
 		cfg  Config
 	}{
-		{"defaults", Defaults()}, {"sensitivity_off", off}, {"tuned", tunedConfig(sensitivityOff)},
+		{"defaults", Defaults()}, {"sensitivity_off", withoutUsualValues()}, {"tuned", tunedConfig(sensitivityOff)},
 		{"low_sensitivity_with_replicas", replicas.withExampleBudget()}, {"budgets_and_overrides", custom},
 	} {
 		lines := definitions(t, c.cfg)

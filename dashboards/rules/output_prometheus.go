@@ -103,12 +103,8 @@ func (r rule) reads(others []rule) bool {
 func alertGroups(cfg Config, module string, alerts []*Alert) []group {
 	g := group{Name: "bot-" + module + ".alerts", Interval: interval}
 	for _, a := range alerts {
-		if a.Module != module {
-			continue
-		}
-		g.Rules = append(g.Rules, a.prometheusRule(cfg))
-		if a.Slow {
-			g.Interval = slowInterval
+		if a.Module == module {
+			g.Rules = append(g.Rules, a.prometheusRule(cfg))
 		}
 	}
 	if len(g.Rules) == 0 {

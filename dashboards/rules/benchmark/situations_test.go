@@ -12,8 +12,8 @@ const (
 
 // Settings of alerts.
 const (
-	raisedThreshold = "BotHandoverRateHigh: {above: 0.8, sensitivity: normal}"
-	noThreshold     = "BotHandoverRateHigh: {min_count: 1000000, sensitivity: normal}"
+	raisedThreshold = "BotHandoverRateHigh: {above: 0.8}"
+	noThreshold     = "BotHandoverRateHigh: {min_count: 1000000}"
 )
 
 const tuesday = 15*day + 10*hour
@@ -49,7 +49,7 @@ var healthySituations = []situation{
 	{name: "usual-handover-35", alerts: handoverAlert, changes: with(handoverRate(0.35)), watched: oneWeek, maxAlarms: 0.5},
 	{name: "usual-handover-60", alerts: handoverAlert, changes: with(handoverRate(0.6)), watched: oneWeek, maxAlarms: 0.5},
 	{name: "usual-handover-35-runbook", alerts: handoverAlert, changes: with(handoverRate(0.35)), watched: oneWeek, maxAlarms: 0.5,
-		settings: "BotHandoverRateHigh: {above: 0.4, sensitivity: normal}"},
+		settings: "BotHandoverRateHigh: {above: 0.4}"},
 	{name: "usual-csat-3.3", alerts: csatAlerts, changes: with(rated(csat33)), watched: oneWeek, maxAlarms: 0.5},
 	{name: "usual-csat-3.3-dropped-only", alerts: "CSATDropped", changes: with(rated(csat33)), watched: fiveWeeks, maxAlarms: 1},
 	{name: "usual-csat-1s-and-5s", alerts: csatAlerts, changes: with(rated(csat38Polarized)), watched: fiveWeeks, maxAlarms: 1},

@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"time"
 )
@@ -37,30 +36,10 @@ var kpiScenarios = append(worseThanUsual(), []scenario{
 		inputs:    handovers(3, 0.1, 0.6),
 		condition: handoverRateHighForADay,
 	},
-	{
-		rule: "BotHandoverRateAboveLastWeek last week", lasts: 4 * hour, step: 30 * minute, chart: above("rate", lastWeekLine),
-		inputs: handovers(60, 0.05, 0.25),
-		condition: func(h randomHistory) bool {
-			return aboveLastWeek(h, 6*hour, 1.5, 200)
-		},
-	},
 	scenario{
 		rule: "BotHandoverFell", lasts: 3 * hour, chart: below("rate", lastWeekLine),
 		inputs: handovers(200, 0.12, 0).with(usualValue(`kpi="handover"`, 200, 0.12)),
 	}.learned(`kpi="handover",direction="down"`, 0.12, 0),
-	{
-		rule: "BotHandoverFell", lasts: 95 * minute, step: 20 * minute, chart: below("rate", lastWeekLine),
-		inputs: handovers(200, 0.12, 0),
-		condition: func(h randomHistory) bool {
-			const w = 2 * hour
-			expected := func(ago time.Duration) float64 {
-				return h.ago(ago).share(w, "bad", "good") * h.increase(w, "bad", "good")
-			}
-			requests := h.increase(w, "bad")
-			enough := expected(day) >= 25 && h.ago(day).increase(w, "bad") >= 25
-			return enough && requests < 0.33*expected(day) && !(requests >= 0.33*expected(week))
-		},
-	},
 	{
 		rule: "BotHandoverWaitLong", lasts: 35 * minute, step: 5 * minute, chart: above("p75", thresholdLine),
 		inputs: slowdown("bot_handover_wait_seconds", "", 30, "300.0", "600.0"),
@@ -127,11 +106,6 @@ var kpiScenarios = append(worseThanUsual(), []scenario{
 		condition: func(h randomHistory) bool { return rateAbove(h, 6*hour, 0.3, 60) && rateAbove(h, 90*minute, 0.3, 15) },
 	},
 
-	// Segments
-	segmentRise(scenario{rule: "BotSegmentUnhealthy 1h", lasts: 80 * minute, step: 15 * minute}, 400, hour, day),
-	segmentRise(scenario{rule: "BotSegmentUnhealthy 12h", lasts: 11 * hour, step: hour}, 30, 12*hour, day),
-	segmentRise(scenario{rule: "BotSegmentUnhealthy 3d", lasts: 3 * day, step: hour}, 4, 3*day, 3*day),
-
 	// Feedback. The chart shows the positive rate.
 	scenario{
 		rule: "BotNegativeFeedbackHigh", lasts: 14 * hour, step: hour, chart: below("rate", thresholdLine),
@@ -150,16 +124,7 @@ var kpiScenarios = append(worseThanUsual(), []scenario{
 		rule: "BotCSATLow", lasts: 4 * day, step: 12 * hour, chart: below("CSAT score", thresholdLine),
 		inputs: csatRatings(0.4, 4, 3).withLatestScores(), condition: csatLow,
 	},
-	{rule: "BotCSATLow", variant: "old exporter", lasts: 4 * day, step: 12 * hour, inputs: csatRatings(0.4, 4, 3), condition: csatLow},
-	{
-		rule: "BotCSATDropped", lasts: 5 * day, step: hour, chart: below("CSAT score", lastWeekLine),
-		inputs: csatRatings(1.4, 4.5, 3.8),
-		condition: func(h randomHistory) bool {
-			before := h.ago(week)
-			average := (2*before.week("two") + 5*before.week("five")) / before.week("two", "five")
-			return average-averageRating(h) > 0.4 && h.increase(week, "two", "five") >= 200 && before.week("two", "five") >= 200
-		},
-	},
+	{rule: "BotCSATLow", variant: "no gauges", lasts: 4 * day, step: 12 * hour, inputs: csatRatings(0.4, 4, 3), condition: csatLow},
 	{
 		rule: "BotCSATResponseCollapsed", lasts: 17 * hour, step: hour, chart: below("rate", lastWeekLine),
 		inputs: inputs{"shown": counter("bot_csat_offered_total", 5, 5), "answered": counter("bot_csat_score_count", 2, 0.25)},
@@ -269,15 +234,6 @@ var kpiScenarios = append(worseThanUsual(), []scenario{
 		rule: "BotEvaluationScoreDropped", lasts: 16 * hour, chart: above("hallucination", "hallucination, last week"),
 		inputs: evaluations("hallucination", 10, 0.1, 0.4),
 	}.learned(`kpi="evaluation_score",evaluator="hallucination",direction="up"`, 0.1, 0.4),
-	{
-		rule: "BotEvaluationScoreDropped", lasts: 10 * hour, step: hour, chart: below("tone", "tone, last week"),
-		inputs: evaluations("tone", 2.5, 0.8, 0.5),
-		condition: func(h randomHistory) bool {
-			before := h.ago(day)
-			enough := h.increase(day, "one", "zero") >= 50 && before.week("one", "zero") >= 50
-			return enough && h.share(day, "one", "zero") < before.week("one")/before.week("one", "zero")-0.1
-		},
-	},
 
 	// Events
 	{
@@ -334,23 +290,6 @@ func noAnswers(s scenario, hourly float64, window time.Duration, minMessages, mi
 	s.condition = func(h randomHistory) bool {
 		enough := h.increase(window, "messages") >= minMessages && h.increase(window, "chats") >= minChats
 		return enough && h.increase(window, "answers") == 0 && h.increase(period, "answers") > 0
-	}
-	return s
-}
-
-// segmentRise completes a scenario for BotSegmentUnhealthy, whose baseline ended the given time ago.
-func segmentRise(s scenario, hourly float64, window, baselineEnd time.Duration) scenario {
-	s.chart = above("abandoned", ownStart)
-	s.inputs = segments(hourly)
-	rose := func(h randomHistory, affected string, engaged ...string) bool {
-		n := h.increase(window, engaged...)
-		baseline := (h.ago(baselineEnd).week(affected) + 3) / h.ago(baselineEnd).week(engaged...)
-		return math.Sqrt(h.increase(window, affected)/n)-math.Sqrt(baseline) > math.Hypot(0.15, math.Sqrt(9/n))
-	}
-	s.condition = func(h randomHistory) bool {
-		engaged := []string{"contained", "escalated", "abandoned"}
-		return rose(h, "escalated", engaged...) || rose(h, "abandoned", engaged...) ||
-			rose(h, "other abandoned", "other contained", "other abandoned")
 	}
 	return s
 }

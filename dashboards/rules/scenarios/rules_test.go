@@ -33,12 +33,11 @@ var defaultRules = sync.OnceValue(func() *ruleSet {
 	return newRuleSet(cfg)
 })
 
-// tunedRules returns the rules of a user whose alerts do not compare with usual values.
+// tunedRules returns the rules of a user who has turned off the comparison with usual values.
 var tunedRules = sync.OnceValue(func() *ruleSet {
-	withoutSensitivity := []string{"BotHandoverFell", "BotTrafficStopped", "BotEventsMissing"}
-	text := "rules:\n  alerts:\n    BotHandoverFell: {min_count: 25}\n"
+	text := "rules:\n  alerts:\n"
 	for _, a := range defaultRules().byName {
-		if a.Labels["baseline"] == "learned" && !slices.Contains(withoutSensitivity, a.Key) {
+		if a.Labels["baseline"] == "fixed" {
 			text += "    " + a.Key + ": {sensitivity: off}\n"
 		}
 	}

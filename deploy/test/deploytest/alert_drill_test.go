@@ -81,7 +81,7 @@ func TestAlertDrill(t *testing.T) {
 		{"the bots greet and do not answer, and nobody can ask for a human",
 			[]string{"--incident=silent-bot@2026-01-06T10:00:00Z/100h", "--incident=no-handover@2026-01-06T10:00:00Z/100h"}, []string{"BotChatsAbandoned", "BotHandoverFell", "BotSilent"},
 			learned},
-		{"all is well", []string{"--model-error-share=0.01"}, nil, append(learned, "BotChatsAbandoned")},
+		{"all is well", []string{"--model-error-share=0.01"}, nil, append(learned, "BotChatsAbandoned", "BotHandoverFell")},
 	} {
 		t.Log(traffic.what)
 		var want []string
@@ -98,11 +98,11 @@ func TestAlertDrill(t *testing.T) {
 	}
 }
 
-// healthyDays returns the events of the simulated bots in the last three days.
+// healthyDays returns the events of the simulated bots in the last nine days. BotHandoverFell needs more than a week.
 func healthyDays() (past []embedded.Message) {
 	now := time.Now()
 	sim := simulate.New(simulate.Config{
-		Seed: 100, Start: now.AddDate(0, 0, -3), ChatsPerHour: 150,
+		Seed: 100, Start: now.AddDate(0, 0, -9), ChatsPerHour: 150,
 		Adjust: func(_ time.Time, _, _ string, b *simulate.Behavior) { b.ModelErrorShare = 0.01 },
 	})
 	for at, e := sim.Next(); at.Before(now); at, e = sim.Next() {
@@ -122,8 +122,7 @@ func shortenRules(t *testing.T, file string) string {
 	}
 	file = interval.ReplaceAllString(strings.Join(rules, ""), "interval: 5s")
 	// Otherwise, an alert would keep the threshold of its hysteresis for an hour after it has resolved.
-	file = regexp.MustCompile(`(ALERTS\{.*?\})\[1h\]`).ReplaceAllString(file, "$1[15s]")
-	return regexp.MustCompile(`offset 1d\b`).ReplaceAllString(file, "offset 2m")
+	return regexp.MustCompile(`(ALERTS\{.*?\})\[1h\]`).ReplaceAllString(file, "$1[15s]")
 }
 
 // alertReceiver is a webhook receiver for Alertmanager.
