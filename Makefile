@@ -171,7 +171,7 @@ demo: go ## Run the exporter with two simulated bots, and print the address of t
 installed_prometheus = $(shell prometheus --version 2>&1 | grep -Eq '^prometheus, version (2\.(4[2-9]|5[0-9])|[3-9])\.' && echo prometheus)
 SCRAPE_TARGET      = 127.0.0.1:9850
 PROMETHEUS_ADDRESS = 127.0.0.1:9090
-ALERT_FILES = $(filter-out %/bot-recorded.yml,$(wildcard deploy/prometheus/rules/*.yml))
+ALERT_FILES = $(wildcard deploy/prometheus/rules/*.yml)
 .PHONY: prometheus
 prometheus: ## Run a Prometheus that has the alerts and scrapes the exporter at SCRAPE_TARGET (127.0.0.1:9850)
 	@$(if $(installed_prometheus),,$(MAKE) --no-print-directory $(TOOLS)/prometheus)

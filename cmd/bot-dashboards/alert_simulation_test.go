@@ -153,7 +153,7 @@ func notifications(t *testing.T, data string, selected []*rules.Alert, server pr
 	}
 	var alerts []promtest.Alert
 	for interval, list := range names {
-		loaded := promtest.LoadRules(t, requiredDefaultRules(t), strings.Join(list, "|"))
+		loaded := promtest.LoadRules(t, defaultRules(t), strings.Join(list, "|"))
 		server.Interval = interval
 		alerts = append(alerts, loaded.Evaluate(t, readBlocks(t, data, loaded.Reads), server).Alerts()...)
 	}

@@ -188,7 +188,7 @@ func TestAlertsFromEvents(t *testing.T) { checkAlertCases(t, alertCases()) }
 
 func checkAlertCases(t *testing.T, cases map[string]alertCase) {
 	t.Helper()
-	files := requiredDefaultRules(t)
+	files := defaultRules(t)
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			if c.until > on(2, 0) {

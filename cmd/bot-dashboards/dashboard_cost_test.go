@@ -58,14 +58,14 @@ func BenchmarkDashboardWeek(b *testing.B) {
 	}
 }
 
-// BenchmarkRules measures the CPU time that Prometheus spends on the queries of the shipped rules, for ten bots.
+// BenchmarkRules measures the CPU time that Prometheus spends on the queries of the rules, for ten bots.
 // It stores no results, so the rules that read recorded series find nothing.
 func BenchmarkRules(b *testing.B) {
 	const minutes = 10
 	server := serverWithTenBots(b)
 	api := server.api(b)
-	for name, pattern := range map[string]string{"required": "bot-[^r]*.yml", "optional": "bot-recorded.yml"} {
-		groups := shippedRuleGroups(b, pattern)
+	for name, pattern := range map[string]string{"default": "../../deploy/prometheus/rules/*.yml", "optional": optionalRules(b)} {
+		groups := ruleGroupsIn(b, pattern)
 		b.Run(name, func(b *testing.B) {
 			before := cpuSeconds(b, server)
 			recorded := map[string]int{}
@@ -91,17 +91,17 @@ func BenchmarkRules(b *testing.B) {
 	}
 }
 
-type shippedRuleGroup struct {
+type ruleGroup struct {
 	Interval time.Duration
 	Rules    []struct{ Record, Expr string }
 }
 
-func shippedRuleGroups(b *testing.B, pattern string) (groups []shippedRuleGroup) {
+func ruleGroupsIn(b *testing.B, pattern string) (groups []ruleGroup) {
 	b.Helper()
-	paths, err := filepath.Glob("../../deploy/prometheus/rules/" + pattern)
+	paths, err := filepath.Glob(pattern)
 	require.NoError(b, err)
 	for _, path := range paths {
-		var file struct{ Groups []shippedRuleGroup }
+		var file struct{ Groups []ruleGroup }
 		require.NoError(b, yaml.Unmarshal([]byte(testutil.ReadText(b, path)), &file))
 		groups = append(groups, file.Groups...)
 	}

@@ -109,7 +109,7 @@ func TestEveryLearnedAlertHasALinkedIncident(t *testing.T) {
 // A small bot has few events in the link's window, and a busy bot alerts before the chart's next step.
 func TestLinkOfTheFirstNotificationShowsTheIncident(t *testing.T) {
 	testutil.Slow(t)
-	files := requiredDefaultRules(t)
+	files := defaultRules(t)
 	boards, err := dashboards.All(dashboards.Defaults())
 	require.NoError(t, err)
 	for key, incident := range linkedIncidents() {

@@ -88,7 +88,8 @@ func TestNewInstallationFiresNoFalseAlerts(t *testing.T) {
 		require.NoError(t, r.Body.Close())
 		require.Equal(t, http.StatusNoContent, r.StatusCode)
 		flush()
-		proctest.Run(t, exec.Command(vmalert, "-rule=../../deploy/prometheus/rules/*.yml", "-datasource.url="+s.URL(), "-remoteWrite.url="+s.URL(),
+		proctest.Run(t, exec.Command(vmalert, "-rule=../../deploy/prometheus/rules/*.yml", "-rule="+optionalRules(t),
+			"-datasource.url="+s.URL(), "-remoteWrite.url="+s.URL(),
 			"-httpListenAddr=127.0.0.1:0", "-replay.timeFrom="+end.Add(-3*time.Hour).Format(time.RFC3339), "-replay.timeTo="+end.Format(time.RFC3339),
 			"-replay.rulesDelay=0s", "-replay.disableProgressBar"))
 		flush()

@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"maps"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -19,28 +18,34 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
 var defaultRuleFiles = sync.OnceValues(func() (map[string][]byte, error) { return rules.Generate(rules.Defaults()) })
 
-// requiredDefaultRules is like requiredRules for the default settings, but generates the files only once.
-func requiredDefaultRules(t *testing.T) map[string][]byte {
+// defaultRules returns the rule files of the default settings, which the caller must not modify.
+func defaultRules(t *testing.T) map[string][]byte {
 	t.Helper()
-	shared, err := defaultRuleFiles()
+	files, err := defaultRuleFiles()
 	require.NoError(t, err)
-	files := maps.Clone(shared)
-	delete(files, "prometheus/rules/bot-recorded.yml")
 	return files
 }
 
-// requiredRules returns the generated rule files, except for the optional file, which dashboards and alerts must not need.
-func requiredRules(t *testing.T, cfg rules.Config) map[string][]byte {
+// generatedRules returns the rule files of a configuration.
+func generatedRules(t testing.TB, cfg rules.Config) map[string][]byte {
 	t.Helper()
 	files, err := rules.Generate(cfg)
 	require.NoError(t, err)
-	delete(files, "prometheus/rules/bot-recorded.yml")
 	return files
+}
+
+// optionalRules writes the optional recording rules to a temporary file, and returns its path.
+func optionalRules(t testing.TB) string {
+	t.Helper()
+	cfg := rules.Defaults()
+	cfg.OptionalRecords = true
+	return testutil.TempFile(t, "bot-recorded.yml", string(generatedRules(t, cfg)[rules.OptionalFile]))
 }
 
 // readBlocks returns the wanted series in the blocks of a data directory.

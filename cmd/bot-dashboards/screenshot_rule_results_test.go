@@ -58,7 +58,7 @@ var isAlertState = regexp.MustCompile(`^(ALERTS|window:|kpi:)`).MatchString
 // writeAlerts adds the state of the alerts in a period to a data directory.
 func (s scenario) writeAlerts(t *testing.T, data string, cfg rules.Config, period backfill.Range) {
 	t.Helper()
-	loaded := promtest.LoadRules(t, requiredRules(t, cfg), ".+")
+	loaded := promtest.LoadRules(t, generatedRules(t, cfg), ".+")
 	server := promtest.Server{From: period.From, Until: period.Until, Interval: period.Step}
 	evaluation := loaded.Evaluate(t, readBlocks(t, data, loaded.Reads), server)
 	results := seriesSet{}

@@ -206,7 +206,7 @@ func TestDefaultThresholdSkipsAHighBotWhileItsExporterIsDown(t *testing.T) {
 }
 
 func TestEveryAlertingRuleHasACommentWithItsCondition(t *testing.T) {
-	files, err := filesWithBudget()
+	files, err := allFiles()
 	require.NoError(t, err)
 	text := string(files[operatorFile])
 	commented := regexp.MustCompile(`\n +# Fires if .*\.\n( +# .*\.\n){0,2} +- alert: `).FindAllString(text, -1)

@@ -18,6 +18,9 @@ const (
 	grafanaFile    = "grafana/provisioning/alerting/bot-exporter.yaml"
 )
 
+// OptionalFile is the path of the optional recording rules, which are generated only on request.
+const OptionalFile = rulesDir + "bot-recorded.yml"
+
 // Header lines of the generated files.
 const (
 	generatedHeader  = "# Generated from the metric definitions; do not edit. For settings, see %sREADME.md.\n"
@@ -62,12 +65,12 @@ func Generate(cfg Config) (map[string][]byte, error) {
 	out := map[string][]byte{}
 	w := fileWriter{out: out}
 	var all []group
-	add := func(file string, whole []group) {
+	add := func(path string, whole []group) {
 		var groups []group
 		for _, g := range whole {
 			groups = append(groups, splitGroup(g)...)
 		}
-		w.yaml(rulesDir+"bot-"+file+".yml", fmt.Sprintf(generatedHeader, "../"), ruleFile{groups})
+		w.yaml(path, fmt.Sprintf(generatedHeader, "../"), ruleFile{groups})
 		all = append(all, groups...)
 	}
 	// A module whose alerts are all disabled still gets a file, so that it replaces an older copy.
@@ -79,15 +82,16 @@ func Generate(cfg Config) (map[string][]byte, error) {
 		case "llm":
 			groups = append(recordingGroups(budgetModule, list), groups...)
 		}
-		add(m, groups)
+		add(rulesDir+"bot-"+m+".yml", groups)
 	}
-	// The optional groups come last, because the Helm chart and the guides omit them by cutting off the end of the
-	// PrometheusRule. Their file is written even if it is empty, so that it replaces an older copy.
-	optional := optionalGroups(cfg, list)
-	if err := describeRecords(optional); err != nil {
-		return nil, fmt.Errorf("failed to describe the recording rules: %w", err)
+	// The optional groups come last, because the Helm chart splits the PrometheusRule where they begin.
+	if cfg.OptionalRecords {
+		optional, err := optionalGroups(list)
+		if err != nil {
+			return nil, fmt.Errorf("failed to describe the recording rules: %w", err)
+		}
+		add(OptionalFile, optional)
 	}
-	add("recorded", optional)
 	if err := w.writeOperatorFile(cfg, all); err != nil {
 		return nil, fmt.Errorf("failed to generate %s: %w", operatorFile, err)
 	}
@@ -102,19 +106,15 @@ func Generate(cfg Config) (map[string][]byte, error) {
 	return out, w.err
 }
 
-// optionalGroups returns the recording rules that exist only for users' own queries, or nil if the
-// configuration leaves them out.
-func optionalGroups(cfg Config, list []Record) []group {
-	if !cfg.OptionalRecords {
-		return nil
-	}
+// optionalGroups returns the recording rules that exist only for users' own queries.
+func optionalGroups(list []Record) ([]group, error) {
 	var groups []group
 	for _, m := range records {
 		if m.module != "exporter" {
 			groups = append(groups, recordingGroups(m.module, list)...)
 		}
 	}
-	return groups
+	return groups, describeRecords(groups)
 }
 
 // fileWriter collects generated files and keeps the first error.

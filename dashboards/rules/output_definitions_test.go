@@ -117,7 +117,7 @@ overrides:
 }
 
 func TestRuleDefinitionsAreGroupedByModuleAndInterval(t *testing.T) {
-	files, err := filesWithBudget()
+	files, err := allFiles()
 	require.NoError(t, err)
 	var text strings.Builder
 	for _, path := range slices.Sorted(maps.Keys(files)) {

@@ -60,11 +60,11 @@ func alertSections(alerts []*Alert) (sections []*alertSection) {
 }
 
 func TestEveryRecordedSeriesIsDescribed(t *testing.T) {
-	files, err := filesWithBudget()
+	files, err := allFiles()
 	require.NoError(t, err)
 	commented := map[string]bool{}
 	ruleWithComment := regexp.MustCompile(`# .+\n +- record: \w+:(\w+):`)
-	for _, match := range ruleWithComment.FindAllSubmatch(files[rulesDir+"bot-recorded.yml"], -1) {
+	for _, match := range ruleWithComment.FindAllSubmatch(files[OptionalFile], -1) {
 		commented[string(match[1])] = true
 	}
 	manual := alertReference(t) + testutil.ReadText(t, deploy+"/docs/how-to/llm-costs.md")

@@ -25,31 +25,13 @@ type metadata struct {
 	Labels    map[string]string `yaml:"labels,omitempty"`
 }
 
-// emptyList is a Kubernetes list without items, for which kubectl applies nothing.
-type emptyList struct {
-	APIVersion string   `yaml:"apiVersion"`
-	Kind       string   `yaml:"kind"`
-	Items      []any    `yaml:"items"`
-	Spec       ruleFile `yaml:"spec"`
-}
-
 // writeOperatorFile writes the groups as PrometheusRule objects.
-//
-// The documented command for Amazon takes everything after the first line "spec:" as a plain rule file. If there are several
-// objects, their keys are therefore quoted, and an empty list at the end of the file repeats all groups.
 func (w *fileWriter) writeOperatorFile(cfg Config, groups []group) error {
 	objects, err := operatorObjects(cfg, groups)
 	if err != nil {
 		return err
 	}
-	header := fmt.Sprintf(generatedHeader, "../prometheus/")
-	if len(objects) == 1 {
-		w.yaml(operatorFile, header, objects[0])
-		return nil
-	}
-	header += "# The list at the end has no items. It repeats the rules for scripts that extract them into a single file.\n"
-	w.yaml(operatorFile, header, append(objects, emptyList{APIVersion: "v1", Kind: "List", Spec: ruleFile{groups}})...)
-	w.out[operatorFile] = bytes.Replace(w.out[operatorFile], []byte("\nspec:\n"), []byte("\n'spec':\n"), len(objects))
+	w.yaml(operatorFile, fmt.Sprintf(generatedHeader, "../prometheus/"), objects...)
 	return nil
 }
 

@@ -1,12 +1,12 @@
 package rules
 
 import (
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -43,24 +43,30 @@ func glob(t *testing.T, pattern string) []string {
 	return list
 }
 
-func TestREADMECommandMergesTheRequiredRulesIntoOneFile(t *testing.T) {
-	page, err := os.ReadFile(deploy + "/" + readmeFile)
+func TestAllRulesPassPromtool(t *testing.T) {
+	files, err := allFiles()
 	require.NoError(t, err)
-	command := regexp.MustCompile("`(sed .*) > bot-exporter.yml`").FindSubmatch(page)
-	require.NotNil(t, command)
-	sed := exec.CommandContext(t.Context(), "sh", "-c", string(command[1]))
-	sed.Dir = deploy + "/prometheus"
-	text, err := sed.Output()
+	list, alerts, err := Rules(withAllRules())
 	require.NoError(t, err)
-	file := filepath.Join(t.TempDir(), "bot-exporter.yml")
-	require.NoError(t, os.WriteFile(file, text, 0o600))
-	list, alerts, err := Rules(Defaults())
-	require.NoError(t, err)
-	required := len(list) + len(alerts)
-	for _, g := range optionalGroups(Defaults(), list) {
-		required -= len(g.Rules)
+	found := 0
+	for _, m := range regexp.MustCompile(`SUCCESS: (\d+) rules found`).FindAllStringSubmatch(lint(t, writeRuleFiles(t, files)...), -1) {
+		n, err := strconv.Atoi(m[1])
+		require.NoError(t, err)
+		found += n
 	}
-	require.Contains(t, lint(t, file), fmt.Sprintf("SUCCESS: %d rules found", required))
+	require.Equal(t, len(list)+len(alerts), found)
+}
+
+// writeRuleFiles writes the Prometheus rule files to a temporary directory, and returns their paths.
+func writeRuleFiles(t *testing.T, files map[string][]byte) []string {
+	t.Helper()
+	dir := t.TempDir()
+	for path, b := range files {
+		if strings.HasPrefix(path, rulesDir) {
+			require.NoError(t, os.WriteFile(filepath.Join(dir, filepath.Base(path)), b, 0o600))
+		}
+	}
+	return glob(t, dir+"/*.yml")
 }
 
 // Bot names may contain any text, including template syntax, and must work in combination with the
@@ -75,6 +81,7 @@ conversations_url: "https://chat.example.com/?b={{Bot}}"
 budgets: [{bot: "a\"b\\c $HOME {{ \x60", amount: 1}, {match: "model=~\"a$|{{ \x60\"", amount: 2}]
 `)
 	require.NoError(t, err)
+	cfg.OptionalRecords = true
 	cfg.Selector = "namespace=~\"`100%|b\""
 	files, err := Generate(cfg)
 	require.NoError(t, err)
@@ -91,11 +98,5 @@ budgets: [{bot: "a\"b\\c $HOME {{ \x60", amount: 1}, {match: "model=~\"a$|{{ \x6
 		}
 	}
 	require.Equal(t, []string{"shop voice", "voice", "{{", "{{ $value }}", `a"b\c $HOME`, "客服", "voice"}, slices.Compact(names))
-	dir := t.TempDir()
-	for path, b := range files {
-		if strings.HasPrefix(path, rulesDir) {
-			require.NoError(t, os.WriteFile(filepath.Join(dir, filepath.Base(path)), b, 0o600))
-		}
-	}
-	lint(t, glob(t, dir+"/*.yml")...)
+	lint(t, writeRuleFiles(t, files)...)
 }

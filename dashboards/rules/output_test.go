@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -31,8 +30,8 @@ func TestDisabledAlertsLeaveFilesThatReplaceTheShippedFiles(t *testing.T) {
 }
 
 // Without --server-side, kubectl copies the object into an annotation, and annotations are limited to 256 KiB.
-func TestDefaultPrometheusRuleFitsAClientSideApply(t *testing.T) {
-	files, err := defaultFiles()
+func TestPrometheusRuleWithoutOverridesFitsAClientSideApply(t *testing.T) {
+	files, err := allFiles()
 	require.NoError(t, err)
 	asJSON, err := kubernetes.YAMLToJSON(files[operatorFile])
 	require.NoError(t, err)
@@ -49,7 +48,7 @@ func TestManyOverridesAreSplitIntoObjectsThatTheOperatorAccepts(t *testing.T) {
 	files, err := Generate(cfg)
 	require.NoError(t, err)
 	var names []any
-	objects, _, _ := bytes.Cut(files[operatorFile], []byte("\n---\napiVersion: v1\nkind: List\nitems: []\n"))
+	objects := files[operatorFile]
 	for text := range bytes.SplitSeq(objects, []byte("\n---\n")) {
 		var object struct{ Metadata, Spec map[string]any }
 		require.NoError(t, yaml.Unmarshal(text, &object))
@@ -67,15 +66,4 @@ func TestManyOverridesAreSplitIntoObjectsThatTheOperatorAccepts(t *testing.T) {
 		}
 	}
 	require.Equal(t, rules, bytes.Count(objects, []byte(" expr: ")))
-
-	forAmazon := exec.Command("sed", "1,/^spec:/d; s/^  //")
-	forAmazon.Stdin = bytes.NewReader(files[operatorFile])
-	plain, err := forAmazon.Output()
-	require.NoError(t, err)
-	var extracted ruleFile
-	require.NoError(t, yaml.Unmarshal(plain, &extracted))
-	for _, g := range extracted.Groups {
-		rules -= len(g.Rules)
-	}
-	require.Zero(t, rules, "rules are missing from the extracted file")
 }

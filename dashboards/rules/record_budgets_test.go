@@ -36,8 +36,8 @@ func TestBudgetSeriesHoldAmountCostAndForecast(t *testing.T) {
 
 // The file of recording rules is optional, but the dashboard needs the budget series.
 func TestBudgetSeriesShipWithTheAlerts(t *testing.T) {
-	files, err := filesWithBudget()
+	files, err := allFiles()
 	require.NoError(t, err)
 	require.Contains(t, string(files[rulesDir+"bot-llm.yml"]), "record: "+BudgetForecast.Name)
-	require.NotContains(t, string(files[rulesDir+"bot-recorded.yml"]), "record: budget:")
+	require.NotContains(t, string(files[OptionalFile]), "record: budget:")
 }

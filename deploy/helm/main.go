@@ -33,6 +33,7 @@ func main() {
 func run(to string) error {
 	cfg := dashboards.Defaults()
 	cfg.Rules.Replicas = []string{"instance"}
+	cfg.Rules.OptionalRecords = true // the chart cuts them off unless the user asks for them
 	boards, err := dashboards.Generate(cfg)
 	if err != nil {
 		return err

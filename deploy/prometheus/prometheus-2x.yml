@@ -5,7 +5,6 @@ global:
   scrape_interval: 1m
   evaluation_interval: 1m
 
-# To leave out the optional rules/bot-recorded.yml, change the pattern to "rules/bot-[^r]*.yml", including the quotes.
 rule_files: [rules/*.yml]
 
 alerting:

@@ -6,7 +6,6 @@ global:
   scrape_interval: 1m   # KPIs change slowly, and a shorter interval slows down queries that cover weeks.
   evaluation_interval: 1m
 
-# To leave out the optional rules/bot-recorded.yml, change the pattern to "rules/bot-[^r]*.yml", including the quotes.
 rule_files: [rules/*.yml]
 
 alerting:

@@ -1,8 +1,7 @@
 # Example scrape configuration for VictoriaMetrics or vmagent. Pass this file with -promscrape.config.
 # For an explanation of the settings, see ../docs/how-to/collect-metrics.md.
 #
-# To evaluate the alerting rules, copy the directory rules without the optional bot-recorded.yml, unless your own queries
-# use its series. Then run vmalert next to the copy:
+# To evaluate the alerting rules, run vmalert in this directory:
 #
 #   vmalert -rule='rules/*.yml' -datasource.url=http://victoriametrics:8428 -remoteWrite.url=http://victoriametrics:8428 \
 #     -remoteRead.url=http://victoriametrics:8428 -notifier.url=http://alertmanager:9093

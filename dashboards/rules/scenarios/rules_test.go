@@ -53,7 +53,6 @@ func newRuleSet(cfg dashboards.Config) *ruleSet {
 	if err != nil {
 		panic(err)
 	}
-	delete(files, "prometheus/rules/bot-recorded.yml") // dashboards and alerts must not need the optional rules
 	set := &ruleSet{cfg, files, map[string]*rules.Alert{}}
 	for _, a := range rules.AlertRules(cfg.Rules) {
 		budget := a.Labels["budget"]

@@ -319,8 +319,9 @@ prometheusRule:
   # -- Generated rules that replace the default rules. Set this with --set-file; see "Change thresholds" in the chart's
   # README.
   file: ""
-  # -- Include the recording rules that no alert or dashboard uses. Set this to false unless your own queries use them.
-  optionalRecordingRules: true
+  # -- Set this to true to add the recording rules that no alert or dashboard uses, for your own queries. If it is
+  # null, they are installed only if `file` contains them.
+  optionalRecordingRules: null
   # -- External URL of Grafana, such as https://grafana.example.com. Alerts use it to link to dashboards. If empty, the
   # links point to http://localhost:3000.
   grafanaUrl: ""

@@ -65,7 +65,7 @@ func TestChartRulesCountRestartsAndReplicasOnce(t *testing.T) {
 				}
 				want = append(want, manifest{"labels": fmt.Sprintf(`{job=%q,bot="shop",channel="web"}`, job), "value": messages})
 			}
-			rules := chartRules(t, render(t, "{prometheusRule: {enabled: true}, "+values+"}"))
+			rules := chartRules(t, render(t, "{prometheusRule: {enabled: true, optionalRecordingRules: true}, "+values+"}"))
 			check := manifest{"expr": "round(job_bot_channel:bot_messages_user:increase1h)", "eval_time": "90m", "exp_samples": want}
 			test := manifest{
 				"rule_files": []string{"rules.yml"}, "evaluation_interval": "30m",
@@ -83,7 +83,7 @@ func TestChartRulesCountRestartsAndReplicasOnce(t *testing.T) {
 }
 
 func TestChartAdaptsEveryIncreaseToRestarts(t *testing.T) {
-	text := render(t, `{prometheusRule: {enabled: true}, dashboards: {configMaps: {enabled: true}}}`)
+	text := render(t, `{prometheusRule: {enabled: true, optionalRecordingRules: true}, dashboards: {configMaps: {enabled: true}}}`)
 	assert.Empty(t, regexp.MustCompile(`\w+ without \(instance, pod\) \(\s*(increase|delta|rate)\(.{0,80}`).FindAllString(text, -1))
 }
 

@@ -31,9 +31,9 @@ func ruleFileValues(t *testing.T, file string) string {
 func TestChartAppliesItsValuesToAGeneratedRuleFile(t *testing.T) {
 	const settings = "replica_labels: [instance]\nalerts: {BotFallbackRateHigh: {above: 0.15}}\n"
 	for name, c := range map[string]struct{ more, lineEnd string }{
-		"with the optional rules":    {"", "\n"},
-		"without the optional rules": {"optional_recording_rules: false\n", "\n"},
-		"saved on Windows":           {"", "\r\n"},
+		"with the optional rules":    {"optional_recording_rules: true\n", "\n"},
+		"without the optional rules": {"", "\n"},
+		"saved on Windows":           {"optional_recording_rules: true\n", "\r\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			file := strings.ReplaceAll(generatedRuleFile(t, settings+c.more), "\n", c.lineEnd)

@@ -18,8 +18,7 @@ func TestClusterUpgradeAndRollbackKeepCounts(t *testing.T) {
 		t.Run(release, func(t *testing.T) {
 			i := newInstallation(t)
 			install, _, _ := strings.Cut(block(t, chartPage, "helm install"), "helm test")
-			install = strings.Replace(install, " --set prometheusRule.optionalRecordingRules=false", "", 1) // charts before 0.6.0 reject it
-			install = strings.Replace(install, ",--nats.create-max-age=22d", "", 1)                         // exporters before 0.5.0 reject it
+			install = strings.Replace(install, ",--nats.create-max-age=22d", "", 1) // exporters before 0.5.0 reject it
 			releasedChart := filepath.Join(releasedDeployDir(t, release), "helm/bot-exporter")
 			i.paste(strings.NewReplacer("deploy/helm/bot-exporter", releasedChart, "TAG", releaseTag(release)).Replace(install))
 			i.publish(300)

@@ -35,6 +35,8 @@ func TestContainerReplica(t *testing.T) {
 	clone := t.TempDir()
 	succeeds(t, root, "cp", "-r", "cmd", "collectors", "dashboards", "deploy", "exporter", "go.mod", "go.sum", clone)
 	require.NoError(t, os.WriteFile(filepath.Join(clone, "network.yaml"), []byte("services: {nats-volume: {network_mode: ''}}\n"), 0o600)) // same podman-compose workaround as in TestContainerCompose
+	// The test reads an optional recorded series to see whether the rules count replicas once.
+	require.NoError(t, os.WriteFile(filepath.Join(clone, "deploy/prometheus/rules/bot-recorded.yml"), []byte(optionalRules(t)), 0o644))
 	const project = "deploytest-replica"
 	createComposeNetwork(t, project)
 	paste := func(block string) string {
@@ -86,7 +88,7 @@ func TestContainerReplica(t *testing.T) {
 	kpis("bot-exporter")
 	users(1)
 
-	paste(composeCommands(t, "To add the replica"))
+	paste(strings.Replace(composeCommands(t, "To add the replica"), "[instance]}", "[instance], optional_recording_rules: true}", 1))
 	paste(soon + "docker compose restart prometheus")
 	send()
 	// A tick can arrive between the two scrapes.

@@ -36,9 +36,9 @@ func TestObjectsFitKubernetesSizeLimits(t *testing.T) {
 	}
 }
 
-// The rules of earlier releases could be installed with "helm template | kubectl apply".
+// The rules can be installed with "helm template | kubectl apply".
 func TestChartRulesFitClientSideApply(t *testing.T) {
-	all := manifests(t, render(t, "{prometheusRule: {enabled: true}, serviceMonitor: {enabled: true}}"))
+	all := manifests(t, render(t, "{prometheusRule: {enabled: true, optionalRecordingRules: true}, serviceMonitor: {enabled: true}}"))
 	for _, m := range all {
 		last, err := json.Marshal(m)
 		require.NoError(t, err)

@@ -21,7 +21,7 @@ func TestMimirtoolCommandsCoverTheSameFilesAndFitGrafanaCloud(t *testing.T) {
 	sync := regexp.MustCompile(`--namespaces=(\S+)`).FindStringSubmatch(guide)
 	require.NotNil(t, sync)
 
-	var namespaces []string
+	namespaces := []string{"bot-recorded"} // sync must add or delete the optional rules too
 	groups := 0
 	for file := range strings.FieldsSeq(succeeds(t, dir, "sh", "-c", "echo "+load[1])) {
 		namespaces = append(namespaces, strings.TrimSuffix(filepath.Base(file), ".yml"))

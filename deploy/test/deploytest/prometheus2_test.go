@@ -46,6 +46,7 @@ func TestPrometheus2EvaluatesAllRules(t *testing.T) {
 	for _, file := range files {
 		put("rules/"+filepath.Base(file), read(t, file))
 	}
+	put("rules/bot-recorded.yml", optionalRules(t))
 
 	p := promserver.Start(t, promserver.Options{Program: prometheus, ConfigFile: filepath.Join(dir, "prometheus.yml")})
 	get := func(path string, into any) bool {

@@ -318,12 +318,12 @@ var (
 	removesShippedFile = regexp.MustCompile(`rm (-\w+ )?(deploy|\S*rules)/\S+`)
 )
 
-func TestDocumentedPatternLeavesOutOnlyTheOptionalRules(t *testing.T) {
+func TestDocumentedPatternLoadsAllRules(t *testing.T) {
 	pattern := regexp.MustCompile(`rule_files:\s+- (\S+)`).FindStringSubmatch(read(t, deploy+"/prometheus/README.md"))
 	require.NotNil(t, pattern)
 	loaded, err := filepath.Glob(filepath.Join(deploy, "prometheus", pattern[1]))
 	require.NoError(t, err)
 	all, err := filepath.Glob(filepath.Join(deploy, "prometheus/rules/*"))
 	require.NoError(t, err)
-	assert.ElementsMatch(t, all, append(loaded, filepath.Join(deploy, "prometheus/rules/bot-recorded.yml")))
+	assert.ElementsMatch(t, all, loaded)
 }

@@ -160,8 +160,8 @@ systemctl reload prometheus`)
 
 	settings := regexp.MustCompile("(?s)```yaml\n(.*?) *```").FindStringSubmatch(read(t, filepath.Join(deploy, replicaGuide)))
 	require.NotNil(t, settings, "the guide must show the settings for the rules")
-	first.write("etc/bot-exporter/dashboards.yml", settings[1])
-	forwarded := strings.NewReplacer("org:9850", "org:9851").Replace // the first exporter uses port 9850
+	first.write("etc/bot-exporter/dashboards.yml", settings[1]+"     optional_recording_rules: true\n") // for the queries in counted
+	forwarded := strings.NewReplacer("org:9850", "org:9851").Replace                                    // the first exporter uses port 9850
 	merges := func() {
 		t.Helper()
 		first.paste(generate + forwarded(addTarget))

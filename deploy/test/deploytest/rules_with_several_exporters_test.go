@@ -35,7 +35,7 @@ type target struct {
 func TestRulesOfSeveralReleasesAgree(t *testing.T) {
 	var files []string
 	for _, values := range []string{"replicas: 2", "replicas: 1", "partitions: 2", "persistence: {enabled: false}"} {
-		spec := chartRules(t, render(t, "{prometheusRule: {enabled: true}, "+values+"}"))
+		spec := chartRules(t, render(t, "{prometheusRule: {enabled: true, optionalRecordingRules: true}, "+values+"}"))
 		text, err := yaml.Marshal(spec)
 		require.NoError(t, err)
 		files = append(files, string(text))
@@ -58,7 +58,7 @@ func TestRulesOfSeveralReleasesAgree(t *testing.T) {
 func TestStreamsOfOneJobAddUp(t *testing.T) {
 	paths, err := filepath.Glob(filepath.Join(deploy, "prometheus/rules/*.yml"))
 	require.NoError(t, err)
-	var files []string
+	files := []string{optionalRules(t)}
 	for _, path := range paths {
 		files = append(files, read(t, path))
 	}

@@ -5,7 +5,7 @@
 {{- fail "prometheusRule.file is not a PrometheusRule; use --set-file with the file kubernetes/prometheusrule.yaml from bot-dashboards generate" }}
 {{- end }}
 {{- if regexMatch "(?m)^---" (trimPrefix "---" $manifest) }}
-{{- fail "prometheusRule.file has several objects; generate it with optional_recording_rules: false, or apply it with kubectl instead" }}
+{{- fail "prometheusRule.file has several objects; apply it with kubectl instead" }}
 {{- end }}
 {{- if not (regexMatch `max without \([^)]*instance[^)]*\) \((increase|delta)\(` $manifest) }}
 {{- fail "prometheusRule.file would add up replicas; set rules.replica_labels to [instance] in dashboards.yml, and generate the file again" }}
@@ -18,8 +18,9 @@
 {{- $firstOptional := regexFind `(?m)^ +- name: bot-totals\.rules` $spec }}
 {{- $parts := regexSplit `(?m)^ +- name: bot-totals\.rules` $spec 2 }}
 {{- $specBySuffix := dict "" (first $parts) }}
-{{- /* Only an explicit false omits the rules, because the value is missing if "helm upgrade --reuse-values" starts from an older chart. */}}
-{{- if and $firstOptional (ne (toString .optionalRecordingRules) "false") }}
+{{- /* Without the value, a generated file is installed whole, because it has optional rules only if the user asked for them. */}}
+{{- $wanted := ternary .optionalRecordingRules (not (empty .file)) (kindIs "bool" .optionalRecordingRules) }}
+{{- if and $firstOptional $wanted }}
 {{- $_ := set $specBySuffix "-recorded" (printf "\n  groups:\n%s%s" $firstOptional (last $parts)) }}
 {{- end }}
 {{- range $suffix, $spec := $specBySuffix }}

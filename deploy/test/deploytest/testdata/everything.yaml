@@ -27,7 +27,7 @@ extraArgs: [--nats.tls-first]
 extraEnv: [{name: A, value: b}]
 resources: {limits: {memory: 1500M, cpu: 2}}
 serviceMonitor: {enabled: true, labels: {release: prometheus}, scheme: https, tlsConfig: {insecureSkipVerify: true}}
-prometheusRule: {enabled: true, labels: {release: prometheus}}
+prometheusRule: {enabled: true, optionalRecordingRules: true, labels: {release: prometheus}}
 dashboards: {configMaps: {enabled: true}, operator: {enabled: true}}
 networkPolicy: {dnsPorts: [53, 5353], from: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}], natsPeers: [{podSelector: {matchLabels: {app: nats}}}]}
 persistence: {storageClass: fast, annotations: {a: b}}
