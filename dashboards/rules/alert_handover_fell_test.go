@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -58,5 +59,17 @@ func TestHandoverFellFiresWithinTwoHoursAndResolvesOnce(t *testing.T) {
 		assert.Less(t, hoursAfterOnset(alerts[0].From), 2.0)
 		assert.InDelta(t, 24+1, hoursAfterOnset(alerts[0].Until), 1)
 		assert.Regexp(t, `: 0 of \d+ chats had a handover since Jan 16`, alerts[0].Annotation(t, "summary", alerts[0].From))
+	}
+}
+
+func TestDocumentedObjectiveFindsASmallerFallThanTheAlert(t *testing.T) {
+	queries := codeBlocks(testutil.ReadText(t, deploy+"/docs/how-to/tune-alerts.md"), "promql")
+	require.Len(t, queries, 1)
+	query := strings.ReplaceAll(queries[0], `bot="shop",`, "")
+	const lasts = 14 * time.Hour
+	for rate, want := range map[float64]int{0.2: 0, 0.08: 0, 0.05: 1} {
+		h := handoverBot(t, "a", 400, 0.2, phase{14, 400, rate})
+		assert.Len(t, h.At(t, query, afterEpoch(onset+lasts)), want, "at a rate of %v", rate)
+		assert.Empty(t, h.evaluate(t, rulesNamed(t, fellAlert, "{}"), onset, onset+lasts, coarseStep), "at a rate of %v", rate)
 	}
 }
