@@ -5,9 +5,6 @@
 // maintenance commands. The long-running commands are in cmd/internal/daemon, the offline analysis
 // commands in cmd/internal/analysis, and their shared flags in cmd/internal/cli. The counting
 // itself is done by the packages exporter and collectors.
-//
-// Scripts depend on the command line, so a flag or a value that a release accepted must keep
-// working.
 package main
 
 import (

@@ -126,14 +126,14 @@ func startInstallation(b *testing.B, receivers int) *installation {
 	in := &installation{b: b, nats: &proctest.Server{Process: server.Process}}
 	url := server.URL()
 	start := func(args ...string) *proctest.Server {
-		args = append(args, "--nats.url="+url, "--web.listen-address=127.0.0.1:0")
+		args = append(args, "--nats.url="+url)
 		s := proctest.Listening(proctest.Start(b, exec.Command(proctest.Program(b), args...)))
 		s.Ready()
 		return s
 	}
-	in.exporter = start("serve", "--nats.create-stream", "--storage.path="+b.TempDir())
+	in.exporter = start("serve", "--nats.create-stream", "--storage.path="+b.TempDir(), "--web.listen-address=127.0.0.1:0")
 	for range receivers {
-		in.receivers = append(in.receivers, start("receive"))
+		in.receivers = append(in.receivers, start("receive", "--receive.listen-address=127.0.0.1:0"))
 	}
 	nc, err := nats.Connect(url)
 	require.NoError(b, err)
