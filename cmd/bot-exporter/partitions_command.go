@@ -17,7 +17,6 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/streams"
-	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -46,12 +45,6 @@ func partitionsCommand(app *kingpin.Application) (string, cli.Command) {
 		"printing the configuration. The check does not store any messages.").Bool()
 	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		cfg, err := settings.Config(std.Warn)
-		if err != nil && cli.Inherited("BOT_EXPORTER_CONFIG_FILE", *settings.File) {
-			std.Warn(fmt.Sprintf("ignoring BOT_EXPORTER_CONFIG_FILE and using the default events.max_bytes: %s; correct the file or unset "+
-				"the variable", err))
-			cfg = config.Defaults()
-			err = nil
-		}
 		source, natsErr := broker.SourceOptions()
 		err = errors.Join(err, natsErr)
 		switch {

@@ -42,8 +42,8 @@ type AnalysisCommand struct {
 	File, Output     string   // help texts, if the usual ones do not fit
 	Formats          []string // the first is the default
 	Segment          bool     // whether the command has the --segment filter
-	// KeepsDefault lists endings of the --output file that name a format but do not select it, because a release wrote the default
-	// format to such files.
+	// KeepsDefault lists endings of the --output file that name a format but do not select it. The manual says that such
+	// files get the default format.
 	KeepsDefault []string
 	// Envars lists the flags that an environment variable can set. Commands share their variables,
 	// so a variable that is meant for one command, such as BOT_EXPORTER_FORMAT=html, must not begin

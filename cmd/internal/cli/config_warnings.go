@@ -11,6 +11,5 @@ func (l Logger) WarnConfig(text string) { l.Warn("possible configuration mistake
 
 // Inherited reports whether a flag's value probably came from the given environment variable rather
 // than from the command line. It does so by comparing the two values. All commands read the same
-// variables, so such a value may be meant for another command. If the value is unusable, callers
-// therefore ignore it instead of failing.
+// variables, so such a value may be meant for another command.
 func Inherited(variable, value string) bool { return value != "" && value == os.Getenv(variable) }

@@ -19,7 +19,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/util/console"
-	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
 // DemoCommand registers the demo command, which runs NATS, the exporter and simulated traffic in
@@ -47,11 +46,6 @@ func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 	receiver := cmd.Flag("receive.listen-address", "Loopback address (host:port) on which to accept events over HTTP. If the port is "+
 		"in use, the demo picks a free port.").Default(defaultReceiveAddress).String()
 	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
-		if cli.Inherited("BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS", *receiver) && !canListenOnLoopback(*receiver) {
-			std.Warn(fmt.Sprintf("ignoring BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS=%s and using a free port, because the demo requires a "+
-				"single loopback address; use --receive.listen-address to choose the address", *receiver))
-			*receiver = "127.0.0.1:0"
-		}
 		if err := errors.Join(cli.CheckPositive("chats-per-hour", *chats), cli.CheckAddress("web.listen-address", *address),
 			cli.CheckAddress("nats.embedded.address", *broker),
 			cli.CheckAddress("receive.listen-address", *receiver)); err != nil {
@@ -143,15 +137,6 @@ func (d *daemon) publishTraffic(ctx context.Context, url string, sim *simulate.S
 		return nil // During shutdown, the embedded server may stop before the publisher.
 	}
 	return err
-}
-
-// canListenOnLoopback reports whether an address is a valid loopback address, even if it is in use.
-func canListenOnLoopback(address string) bool {
-	l, err := web.ListenLoopback(address)
-	if err == nil {
-		l.Close()
-	}
-	return err == nil || errors.Is(err, syscall.EADDRINUSE)
 }
 
 // freeAddress returns the address unchanged unless it is in use. In that case, it replaces the port

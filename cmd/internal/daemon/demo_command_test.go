@@ -40,7 +40,6 @@ func TestDemoStoresItsHistoryAndPrintsItsAddresses(t *testing.T) {
 		cli.SuggestedProgram(), date, file, natsURL)}, output.lines(" verdict "))
 	assert.Len(t, output.lines("Send an event  curl -s http://127.0.0.1:"), 1)
 	assert.Len(t, output.lines(`"msg":"starting bot-exporter"`), 1)
-	assert.Empty(t, output.lines("ignoring"))
 
 	_, js := connect(t, natsURL)
 	info := streamInfo(t, js, "BOT_EVENTS")
@@ -85,12 +84,9 @@ func TestDemoReplacesOnlyAPortThatIsInUse(t *testing.T) {
 	require.NoError(t, err)
 	address := l.Addr().String()
 	assert.Equal(t, proctest.Loopback()+":0", freeAddress(address))
-	assert.True(t, canListenOnLoopback(address))
 	require.NoError(t, l.Close())
-	for range 2 { // Neither function may keep the port.
-		assert.True(t, canListenOnLoopback(address))
+	for range 2 { // The function must not keep the port.
 		assert.Equal(t, address, freeAddress(address))
 	}
-	assert.False(t, canListenOnLoopback(":0"))
 	assert.Equal(t, "invalid", freeAddress("invalid"))
 }
