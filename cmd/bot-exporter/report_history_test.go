@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -202,33 +201,41 @@ func TestPageIsRightAfterTheTimeZoneHasChanged(t *testing.T) {
 	p.checkPage(d)
 }
 
-func TestHistoryIsFilledOnceAfterEachUpgrade(t *testing.T) {
-	p, dir := newPastDays(t, "Europe/Rome"), t.TempDir()
-	released := proctest.BuildRelease(t, "2a2225f3", t.TempDir()) // the last release without a history
-	flags := []string{"--time.zone=Europe/Rome", "--storage.path=" + dir}
-	for round, day := range []float64{6.5, 12.5, 17.2, 17.6, 17.8, 25.5, 30} {
-		broker, n := p.broker(day)
-		var d *serverProcess
-		isRelease := round%2 == 0 && round < 6
-		if isRelease {
-			d = waitForListener(t, proctest.Start(t, exec.Command(released, append(flags, broker, "--web.listen-address=127.0.0.1:0")...)))
-		} else {
-			d = startServe(t, append(flags, broker)...)
-		}
-		d.waitForSequence(n)
-		d.Ready() // A release had other default settings, so the KPIs wait for a checkpoint.
-		require.EqualValues(t, n, d.value("bot_events_total"))
-		status, page := d.Get(p.query(1, 2)) // waits for the fill
-		require.Equal(t, http.StatusOK, status, page)
-		if day == 30 {
-			p.checkPage(d)
-		}
-		require.Zero(t, d.Stop(syscall.SIGTERM))
-		if day == 30 {
-			require.NotContains(t, d.Err.String(), "filled the report history")
-		} else if !isRelease {
+func TestHistoryIsFilledOnceAfterAnUpgrade(t *testing.T) {
+	const withoutHistory = "2a2225f3" // the last release without a history
+	for name, commits := range map[string][]string{
+		"first upgrade":         {withoutHistory},
+		"after a past rollback": {withoutHistory, release012, withoutHistory},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newPastDays(t, "Europe/Rome")
+			flags := []string{"--time.zone=Europe/Rome", "--storage.path=" + t.TempDir()}
+			current := func(broker string) *serverProcess { return startServe(t, append(flags, broker)...) }
+			countUntil := func(day float64, start func(broker string) *serverProcess) *serverProcess {
+				broker, n := p.broker(day)
+				d := start(broker)
+				d.waitForSequence(n)
+				d.Ready() // A release had other default settings, so the KPIs wait for a checkpoint.
+				require.EqualValues(t, n, d.value("bot_events_total"))
+				status, page := d.Get(p.query(1, 2)) // waits for the fill
+				require.Equal(t, http.StatusOK, status, page)
+				return d
+			}
+			days := []float64{6.5, 12.5, 17.2}
+			for i, commit := range commits {
+				d := countUntil(days[i], releasedServer(t, commit, flags...))
+				require.Zero(t, d.Stop(syscall.SIGTERM))
+			}
+
+			d := countUntil(25.5, current)
+			require.Zero(t, d.Stop(syscall.SIGTERM))
 			require.Contains(t, d.Err.String(), "filled the report history")
-		}
+
+			d = countUntil(30, current)
+			p.checkPage(d)
+			require.Zero(t, d.Stop(syscall.SIGTERM))
+			require.NotContains(t, d.Err.String(), "filled the report history")
+		})
 	}
 }
 
@@ -252,14 +259,22 @@ func (p *dayScenario) addHandovers() {
 	slices.SortStableFunc(p.messages, func(a, b embedded.Message) int { return a.Stored.Compare(b.Stored) })
 }
 
-// The exporter is upgraded at noon on day 2, rolled back at noon on day 4, and upgraded again at noon on day 6.
+// The exporter is upgraded at noon on day 2.
 func TestServiceLevelIsUnknownOnTheDaysOfAnEarlierRelease(t *testing.T) {
 	for _, commit := range []string{"096f38d3", "6c3fae7b"} { // the last releases whose history has no buckets
 		t.Run(commit, func(t *testing.T) {
-			p, dir := newPastDays(t, "UTC"), t.TempDir()
+			p, storage := newPastDays(t, "UTC"), "--storage.path="+t.TempDir()
 			p.addHandovers()
-			released := proctest.BuildRelease(t, commit, t.TempDir())
-			var d *serverProcess
+			broker, n := p.broker(2.5)
+			d := releasedServer(t, commit, storage)(broker)
+			d.waitForSequence(n)
+			d.Ready()
+			require.Zero(t, d.Stop(syscall.SIGTERM))
+
+			broker, n = p.broker(5.5)
+			d = startServe(t, storage, broker)
+			d.waitForSequence(n)
+			d.Ready()
 			cellOf := func(key string, first, last int) string {
 				status, report := d.Get(p.query(first, last) + "&format=csv")
 				require.Equal(t, http.StatusOK, status, report)
@@ -268,27 +283,13 @@ func TestServiceLevelIsUnknownOnTheDaysOfAnEarlierRelease(t *testing.T) {
 				require.True(t, found, report)
 				return strings.Split(row, ",")[1]
 			}
-			for round, day := range []float64{2.5, 4.5, 6.5, 9.5} {
-				if d != nil {
-					require.Zero(t, d.Stop(syscall.SIGTERM))
-				}
-				broker, n := p.broker(day)
-				flags := []string{"--storage.path=" + dir, broker}
-				if round%2 == 0 {
-					d = waitForListener(t, proctest.Start(t, exec.Command(released, append(flags, "--web.listen-address=127.0.0.1:0")...)))
-				} else {
-					d = startServe(t, flags...)
-				}
-				d.waitForSequence(n)
-				d.Ready()
-				require.Equal(t, "1420.0", cellOf("Average wait for an operator", 0, int(day)), "up to day %v", day)
-			}
+			require.Equal(t, "1420.0", cellOf("Average wait for an operator", 0, 5))
 			const third = "0.333333"
-			for day, want := range []string{"", "", "", third, "", "", "", third, third} {
+			for day, want := range []string{"", "", "", third, third} {
 				require.Equal(t, want, cellOf("Service level", day, day), "day %d", day)
 			}
-			require.Equal(t, third, cellOf("Service level", 7, 8))
-			require.Empty(t, cellOf("Service level", 3, 8))
+			require.Equal(t, third, cellOf("Service level", 3, 4))
+			require.Empty(t, cellOf("Service level", 2, 4))
 		})
 	}
 }
