@@ -179,7 +179,7 @@ var fields = [...]Field{
 		Doc: "User-Agent header of the user's browser"},
 	{In: "data", Name: "topic", Type: TypeName, on: allKinds, text: func(e *Event) *string { return &e.Topic },
 		Doc: "Topic of the chat, such as `delivery`. If the events of a chat have different topics, the last topic is used"},
-	// Releases up to 0.4.0 ignored this key, so no value of it may cause an event to be rejected.
+	// Stored events can have any value under this key, because releases up to 0.4.0 ignored it, so no value may reject an event.
 	{In: "data", Name: "segment", Type: TypeLenient, on: allKinds, text: func(e *Event) *string { return &e.Segment },
 		Doc: "Group that the chat belongs to, such as a customer, a plan or a region. It becomes a label value, so it must not " +
 			"identify a person. A chat keeps its first segment, so you need the field only in the first event of each chat. Only the " +

@@ -76,8 +76,8 @@ func (cp *Checkpoint) restoreState(c config.Config) (*collectors.Set, config.Con
 }
 
 func wrapRestoreError(err error) error {
-	return fmt.Errorf("incompatible checkpoint: %w; run the version of bot-exporter that wrote the checkpoint; alternatively, %s",
-		err, RecountHint)
+	return fmt.Errorf("incompatible checkpoint: %w; run the version of bot-exporter that wrote the checkpoint; to roll back, "+
+		"restore the backup from before the upgrade; alternatively, %s", err, RecountHint)
 }
 
 // RecountHint tells the user how to start without the checkpoints and which data that loses. It

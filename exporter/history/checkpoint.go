@@ -9,8 +9,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
 
-// SectionName is the name of the checkpoint section that holds the state of a Recorder. Releases up to 0.5.0 do not
-// write it, and they ignore it when they read a checkpoint.
+// SectionName is the name of the checkpoint section that holds the state of a Recorder. The checkpoints of
+// releases up to 0.5.0 lack it.
 const SectionName = "history"
 
 const sectionVersion = 1

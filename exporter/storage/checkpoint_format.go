@@ -32,8 +32,7 @@ import (
 //
 // The table follows the data, because the length of a section is known only after the section has been written.
 //
-// Each section has its own version, so adding a field does not require a new format version. Formats 2 and 3 have the same layout. The
-// version was raised so that releases that cannot read the newer sections report an unsupported format instead of a section error.
+// Each section has its own version, so adding a field does not require a new format version. Formats 2 and 3 have the same layout.
 const (
 	magic         = "BOTXSNAP"
 	formatVersion = 3

@@ -225,7 +225,7 @@ func TestUnsupportedVersionPreventsFallback(t *testing.T) {
 		var e *storage.VersionError
 		require.ErrorAs(t, err, &e)
 		require.Equal(t, &storage.VersionError{Path: v.path, Version: version}, e)
-		requireErrorContains(t, err, "format version", v.path, "move the file away")
+		requireErrorContains(t, err, "format version", v.path, "restore the backup")
 		info, err := storage.Inspect(v.path)
 		require.ErrorAs(t, err, &e)
 		require.Equal(t, version, info.Version)

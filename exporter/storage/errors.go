@@ -66,8 +66,7 @@ func (e *VersionError) Error() string { return "checkpoint " + e.Path + " has " 
 // Detail returns the problem and its remedy without the path of the file.
 func (e *VersionError) Detail() string {
 	return fmt.Sprintf("unsupported format version %d, expected at most %d; "+
-		"run the version of bot-exporter that wrote it, or move the file away to resume from an older checkpoint, provided that the stream "+
-		"still has all messages since that checkpoint", e.Version, formatVersion)
+		"run the version of bot-exporter that wrote it; to roll back, restore the backup from before the upgrade", e.Version, formatVersion)
 }
 
 // withPath adds the file's path to a *DamageError or *VersionError. It returns other errors

@@ -80,7 +80,7 @@ func readHistoryFile(fsys FS, path string) ([]byte, error) {
 }
 
 // readIntact returns the contents of a history file, or an error if they are damaged. A file in a newer
-// format counts as intact, so that it survives a rollback.
+// format counts as intact, because a newer version of the program can read it.
 func readIntact(f history.File) ([]byte, error) {
 	data, err := f.Read()
 	if err != nil {

@@ -111,7 +111,7 @@ func TestWatermarkSurvivesCrashAndFullDisk(t *testing.T) {
 	}
 }
 
-// Other releases read the file after an upgrade or a rollback, so its bytes must not change.
+// The next release reads the file after an upgrade, so its bytes must not change.
 func TestWatermarkKeepsItsFileFormat(t *testing.T) {
 	const header = "BOTXMARK" +
 		"\x01\x00\x00\x00" + // version
