@@ -82,18 +82,17 @@ func TestReplayAppliesSettings(t *testing.T) {
 	require.Zero(t, metricValue(tested, "bot_events_ignored_total"))
 }
 
-// This test checks that replay and report can count chats like an exporter that was upgraded from
-// an older release. An upgraded exporter keeps the old chat settings for messenger channels such as
-// Telegram. Both commands must use those settings if they get its --storage.path, or the same
-// settings in a file. New users get the current defaults without a warning.
-func TestOfflineCommandsCanUseLegacyMessengerSettings(t *testing.T) {
+// The checkpoints of release 0.1.0 have other chat settings for messenger channels such as Telegram.
+// The commands replay and report must use those settings if they get such a --storage.path, or the
+// same settings in a file. Otherwise, they use the defaults without a warning.
+func TestOfflineCommandsCanUseTheMessengerSettingsOfAnOldCheckpoint(t *testing.T) {
 	var lines strings.Builder
 	for i := range 4 {
 		fmt.Fprintf(&lines, `{"specversion":"1.0","id":"%d","source":"/b","type":"bot.message.user","time":"2026-12-01T09:00:%02dZ","data":{"bot":"shop","channel":"telegram","chat":"c","user":"u"}}`+"\n", i, 12*i)
 	}
 	events, dir := testutil.TempFile(t, "events.ndjson", lines.String()), t.TempDir()
 
-	// Build the storage path of an upgraded exporter from two old checkpoints. The commands read
+	// Build the storage path of an exporter from two old checkpoints. The commands read
 	// the settings from the checkpoint that is restored last.
 	for _, name := range []string{"format3.snap", "format2/checkpoint.gz"} {
 		packed, err := os.Open("../../exporter/storage/testdata/" + name)
