@@ -3,8 +3,8 @@
 // commands pass messages to [Set.Apply], and the dashboard generator reads the definitions from
 // [Catalog]. deploy/docs/reference/kpis.md specifies what the metrics mean.
 //
-// Besides this one, the files that are not modules have a prefix: kpi_ for the types in which KPIs are declared, set_ for the [Set] and
-// its checkpoint, and baseline_ for learning the usual values of KPIs.
+// Besides this one and migrate.go, the files that are not modules have a prefix: kpi_ for the types in which KPIs are declared, set_
+// for the [Set] and its checkpoint, and baseline_ for learning the usual values of KPIs.
 //
 // The same messages must always produce the same metrics and the same checkpoint, even across
 // restarts. A module therefore must not read a clock, start a goroutine, lock, log or do I/O. It

@@ -130,7 +130,7 @@ func TestKPINeedsASignalOnlyIfItHasTheSameFilter(t *testing.T) {
 }
 
 func TestFilesWithoutAPrefixAreTheModules(t *testing.T) {
-	want := []string{"collectors.go"}
+	want := []string{"collectors.go", "migrate.go"}
 	for _, m := range Catalog() {
 		want = append(want, m.Name+".go")
 	}

@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -27,7 +26,7 @@ func allDefs() []*metric.Def {
 var metricName = regexp.MustCompile(`\bbot_[a-z0-9_]+`)
 
 // Each metric name must appear in exactly one string literal, which is its definition. There are
-// two exceptions. set_legacy_sections.go repeats names because old checkpoints keep them even if a metric is
+// two exceptions. migrate.go repeats names because old checkpoints keep them even if a metric is
 // renamed. The reference implementation repeats them because it must be independent.
 func TestMetricNamesAreSpelledOnce(t *testing.T) {
 	known := map[string]string{} // also contains the histogram names with _bucket, _sum and _count
@@ -42,7 +41,7 @@ func TestMetricNamesAreSpelledOnce(t *testing.T) {
 	places := map[string][]string{}
 	files, all := sources(t)
 	for _, s := range all {
-		if ast.IsGenerated(s.File) || strings.HasSuffix(s.path, "/set_legacy_sections.go") || under(s.path, "exporter/testutil/reference") {
+		if ast.IsGenerated(s.File) || s.path == "collectors/migrate.go" || under(s.path, "exporter/testutil/reference") {
 			continue
 		}
 		ast.Inspect(s.File, func(n ast.Node) bool {

@@ -58,18 +58,6 @@ func slotSavers(modules []*Module) map[string]metric.Saver {
 	return list
 }
 
-// assumeLabelValuesUsed supplies the times of last use that older checkpoints lack. It assumes the
-// end of the current day in UTC. No value is then retired too early, and replicas that are upgraded
-// on the same day retire the same values.
-func (s *Set) assumeLabelValuesUsed() {
-	endOfDay := s.Clock() - s.Clock()%int64(day) + int64(day)
-	for _, m := range s.modules {
-		for _, l := range limitsOf(m.required()) {
-			l.AssumeUsed(max(endOfDay, s.Clock())) // the sum overflows on the last day that an int64 can represent
-		}
-	}
-}
-
 // limitsOf returns the label limits of the families.
 func limitsOf(families []metric.Family) (list []*metric.LabelLimit) {
 	for _, f := range families {

@@ -3,8 +3,6 @@ package session
 import (
 	"math"
 	"time"
-
-	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
 // The methods in this file provide the values of gauges. Most of them take the current time, so
@@ -72,17 +70,4 @@ func (t *State) aggregateWaits(dst []float64, now int64, longest time.Duration, 
 		}
 	})
 	return dst
-}
-
-// LastSeen calls f for each hour in which some user was last seen. It passes the user's (bot,
-// channel) pair and the start of the hour in Unix nanoseconds. Only the hours that are kept for the
-// rolling windows are available.
-func (t *State) LastSeen(f func(metric.Pair, int64)) {
-	for i := range t.users.groups {
-		for _, h := range t.users.groups[i].active.hours {
-			if h.n > 0 {
-				f(t.users.groups[i].pair, int64(h.hour-1)*nanosPerHour)
-			}
-		}
-	}
 }

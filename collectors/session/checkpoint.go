@@ -11,7 +11,7 @@ import (
 )
 
 // StateVersion must be incremented whenever the encoding of a section changes. All released
-// versions can still be read: 1 (see checkpoint_v1.go), 3 and 4. To add a field, write it last, and
+// versions can still be read: 1 (see migrate.go), 3 and 4. To add a field, write it last, and
 // read it only if codec.Reader.Version is recent enough.
 const StateVersion = 4
 

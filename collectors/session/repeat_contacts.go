@@ -1,11 +1,6 @@
 package session
 
-import (
-	"cmp"
-	"slices"
-
-	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
-)
+import "github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 
 // This file detects repeat contacts. Each chat is judged at most once, against the next chat of the
 // same person. A chat belongs to the first user who is known once the chat has started and has a
@@ -112,32 +107,6 @@ func (t *State) judge(i uint32, contact contact, outcome Outcome) (cameBack bool
 		stored.lastChat = lastChatClosed(end, outcome)
 	}
 	return false
-}
-
-// assignOpenChats assigns the open chats to their users, in the order in which the chats started.
-// It is needed after loading a checkpoint from a release up to 0.4.0. That release has already
-// compared each open chat with the user's last closed chat, so those repeat contacts are not
-// counted again.
-func (t *State) assignOpenChats() {
-	var open []uint32
-	for i, used := range t.chats.Used() {
-		if used && t.chats.At(uint32(i)).hasPerson() {
-			open = append(open, uint32(i))
-		}
-	}
-	slices.SortFunc(open, func(i, j uint32) int {
-		a, b := t.chats.At(i), t.chats.At(j)
-		return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.session, b.session))
-	})
-	for _, i := range open { // an index may be left over from before a rollback
-		if p, ok := t.users.persons.Get(t.chats.At(i).user); ok && p.lastChat != 0 {
-			stored, _ := t.users.persons.Put(t.chats.At(i).user)
-			stored.lastChat = 0
-		}
-	}
-	for _, i := range open {
-		t.assignPerson(i, t.chats.At(i).user, t.chats.At(i).last)
-	}
 }
 
 // isRepeatContact reports whether a chat that starts in the given minute follows a chat whose last

@@ -56,3 +56,15 @@ func loadLegacy(f legacyLoader, r *codec.Reader) {
 		f.LoadAs(d.Labels, r)
 	}
 }
+
+// assumeLabelValuesUsed supplies the times of last use that older checkpoints lack. It assumes the
+// end of the current day in UTC. No value is then retired too early, and replicas that are upgraded
+// on the same day retire the same values.
+func (s *Set) assumeLabelValuesUsed() {
+	endOfDay := s.Clock() - s.Clock()%int64(day) + int64(day)
+	for _, m := range s.modules {
+		for _, l := range limitsOf(m.required()) {
+			l.AssumeUsed(max(endOfDay, s.Clock())) // the sum overflows on the last day that an int64 can represent
+		}
+	}
+}

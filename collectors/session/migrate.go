@@ -1,6 +1,8 @@
 package session
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
@@ -98,5 +100,44 @@ func (t *State) loadLegacyChats(r *codec.Reader) {
 			converted.set(flags, c.flags&flag != 0)
 		}
 		converted.set(flagUserSession, t.chats.userSessions[strings.ToLower(channel)])
+	}
+}
+
+// assignOpenChats assigns the open chats to their users, in the order in which the chats started.
+// It is needed after loading a checkpoint from a release up to 0.4.0. That release has already
+// compared each open chat with the user's last closed chat, so those repeat contacts are not
+// counted again.
+func (t *State) assignOpenChats() {
+	var open []uint32
+	for i, used := range t.chats.Used() {
+		if used && t.chats.At(uint32(i)).hasPerson() {
+			open = append(open, uint32(i))
+		}
+	}
+	slices.SortFunc(open, func(i, j uint32) int {
+		a, b := t.chats.At(i), t.chats.At(j)
+		return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.session, b.session))
+	})
+	for _, i := range open { // an index may be left over from before a rollback
+		if p, ok := t.users.persons.Get(t.chats.At(i).user); ok && p.lastChat != 0 {
+			stored, _ := t.users.persons.Put(t.chats.At(i).user)
+			stored.lastChat = 0
+		}
+	}
+	for _, i := range open {
+		t.assignPerson(i, t.chats.At(i).user, t.chats.At(i).last)
+	}
+}
+
+// LastSeen calls f for each hour in which some user was last seen. It passes the user's (bot,
+// channel) pair and the start of the hour in Unix nanoseconds. Only the hours that are kept for the
+// rolling windows are available.
+func (t *State) LastSeen(f func(metric.Pair, int64)) {
+	for i := range t.users.groups {
+		for _, h := range t.users.groups[i].active.hours {
+			if h.n > 0 {
+				f(t.users.groups[i].pair, int64(h.hour-1)*nanosPerHour)
+			}
+		}
 	}
 }
