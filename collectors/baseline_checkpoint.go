@@ -9,14 +9,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Names of checkpoint sections. A release that does not write one of them ignores it when it reads a checkpoint.
+// Names of checkpoint sections.
 const (
-	// BaselinesSection holds the profiles that have counters. Releases up to 0.6.0 do not write it.
+	// BaselinesSection holds the profiles that have counters. Checkpoints of releases up to 0.6.0 lack it.
 	BaselinesSection = "baselines"
 	// DetectorsSection holds the other profiles, the detectors of all subjects, the signals of the bots and the refusals at
-	// the bounds. Releases up to 0.7.0 do not write it.
+	// the bounds. Checkpoints of releases up to 0.7.0 lack it.
 	DetectorsSection = "detectors"
-	// WorseningsSection completes the detectors, in the same order. Releases up to 0.8.0 do not write it.
+	// WorseningsSection completes the detectors, in the same order. Checkpoints of releases up to 0.8.0 lack it.
 	WorseningsSection = "worsenings"
 )
 
@@ -96,29 +96,30 @@ func saveProfiles(w *codec.Writer, subjects []savedSubject) {
 }
 
 // restore reads the sections. If one is missing, the subjects wait for [Set.StartBaselines].
-func (p *profiles) restore(has func(section string) bool, read sectionReader) error {
-	p.stopped = !has(BaselinesSection)
-	p.undetected = !has(DetectorsSection)
+func (p *profiles) restore(saved savedSections) error {
+	p.stopped = !saved.has(BaselinesSection)
+	p.undetected = !saved.has(DetectorsSection)
 	if p.stopped {
 		return nil
 	}
 	p.monitor.Advance(p.sessions.Clock())
 	var loaded []*subject
-	err := read(BaselinesSection, moduleVersion, func(r *codec.Reader) { loaded = p.loadProfiles(r) })
+	err := saved.read(BaselinesSection, moduleVersion, func(r *codec.Reader) { loaded = p.loadProfiles(r) })
 	if err != nil || p.undetected {
 		return err
 	}
-	err = read(DetectorsSection, moduleVersion, func(r *codec.Reader) {
+	err = saved.read(DetectorsSection, moduleVersion, func(r *codec.Reader) {
 		loaded = append(loaded, p.loadProfiles(r)...)
 		p.loadDetectors(r, loaded)
 	})
-	if err == nil && has(WorseningsSection) {
-		err = read(WorseningsSection, moduleVersion, func(r *codec.Reader) {
-			for _, s := range loaded {
-				s.LoadWorsenings(r)
-			}
-		})
+	if err != nil {
+		return err
 	}
+	err = saved.readOptional(WorseningsSection, func(r *codec.Reader) {
+		for _, s := range loaded {
+			s.LoadWorsenings(r)
+		}
+	})
 	p.series.addIncidents(p.sessions.Clock())
 	return err
 }
@@ -128,7 +129,7 @@ func (p *profiles) loadDetectors(r *codec.Reader, loaded []*subject) {
 	for _, s := range loaded {
 		s.LoadDetectors(r)
 	}
-	if !r.More() { // the first form of the section ends here
+	if isFirstFormOfDetectors(r) {
 		return
 	}
 	for _, s := range loaded {

@@ -6,6 +6,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
+// This file reads the checkpoints of earlier releases. Package session has its own migrations.
+
+// wasReleased reports whether a section can have the given version. Version 2 was never released.
+func wasReleased(version uint64) bool { return version != 0 && version != 2 }
+
+// namedLabelsVersion is the first checkpoint version that stores label names along with the counts.
+const namedLabelsVersion = 4
+
 // legacyLoader is a metric family that can load checkpoints older than version 4, which do not
 // store label names.
 type legacyLoader interface {
@@ -41,20 +49,42 @@ var legacyLabels = map[uint64]map[string][]metric.Label{
 	},
 }
 
-// loadLegacy loads a metric family from a checkpoint that does not store label names.
-func loadLegacy(f legacyLoader, r *codec.Reader) {
-	d := f.Def()
-	for version := r.Version; version < namedLabelsVersion; version++ {
+// loadOldVersion reads a state if its encoding differs from the current encoding, and reports whether it has done so.
+func loadOldVersion(state metric.Saver, r *codec.Reader) bool {
+	family, ok := state.(legacyLoader)
+	if !ok || r.Version >= namedLabelsVersion {
+		return false
+	}
+	family.LoadAs(labelsInVersion(family.Def(), r.Version), r)
+	return true
+}
+
+// labelsInVersion returns the labels other than bot and channel that a metric had in a version that does not store label names.
+func labelsInVersion(d *metric.Def, version uint64) []metric.Label {
+	for ; version < namedLabelsVersion; version++ {
 		if labels, ok := legacyLabels[version][d.Name]; ok {
-			f.LoadAs(labels, r)
-			return
+			return labels
 		}
 	}
 	if d.PerPair() {
-		f.LoadAs(d.Labels[2:], r)
-	} else {
-		f.LoadAs(d.Labels, r)
+		return d.Labels[2:]
 	}
+	return d.Labels
+}
+
+// isFirstFormOfDetectors reports whether the DetectorsSection ends after the detectors, as its first form did.
+func isFirstFormOfDetectors(r *codec.Reader) bool { return !r.More() }
+
+// rebuildMissingState derives the state that older checkpoints lack from the sections that were restored.
+func (s *Set) rebuildMissingState(saved savedSections) {
+	if !saved.has(lastEventSection) {
+		s.sessions.LastSeen(s.stream.last.Observe)
+	}
+	if !saved.has(slotsSection) {
+		s.assumeLabelValuesUsed()
+	}
+	// Older checkpoints have no signals.
+	s.eachSignal(func(bot string, signal signalSet, _ float64) { s.profiles.shown[bot] |= signal })
 }
 
 // assumeLabelValuesUsed supplies the times of last use that older checkpoints lack. It assumes the

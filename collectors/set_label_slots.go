@@ -8,8 +8,7 @@ import (
 )
 
 // slotsSection is the name of the checkpoint section that says when each label value was last used,
-// and holds the counts of retired values. Releases up to 0.4.0 do not write it, and they ignore it
-// when they read a checkpoint.
+// and holds the counts of retired values. Checkpoints of releases up to 0.4.0 lack it.
 const slotsSection = "label_slots"
 
 // Removals returns a number that changes whenever series are removed, because their label values were retired (see

@@ -202,7 +202,7 @@ func (l *LabelLimit) AssumeUsed(at int64) {
 }
 
 // LastUse returns the times at which the admitted values were last used. They are saved separately
-// from the values, because releases up to 0.4.0 can read only the values.
+// from the values, in a section that the checkpoints of releases up to 0.4.0 lack.
 func (l *LabelLimit) LastUse() Saver { return lastUse{l} }
 
 type lastUse struct{ limit *LabelLimit }

@@ -16,8 +16,7 @@ type BadRating struct {
 	Chats    int   // 1, or -1 if the rating is no longer bad
 }
 
-// HandledSection is the name of the checkpoint section that holds the handledChats. Releases up to 0.5.0 do
-// not write it, and they ignore it when they read a checkpoint.
+// HandledSection is the name of the checkpoint section that holds the handledChats.
 const HandledSection = "session.handled"
 
 // highestBadCSAT is the highest CSAT rating, on the scale from 1 to 5, that counts as bad.

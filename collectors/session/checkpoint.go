@@ -10,14 +10,25 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// StateVersion must be incremented whenever the encoding of a section changes. All released
-// versions can still be read: 1 (see migrate.go), 3 and 4. To add a field, write it last, and
-// read it only if codec.Reader.Version is recent enough.
+// StateVersion must be incremented whenever the encoding of a section changes. To add a field, write it
+// into an existing section, and add the reader of the previous version to migrate.go.
 const StateVersion = 4
 
-// ContactsSection is the name of the checkpoint section for repeat contacts. Releases up to 0.4.0
-// do not write it, and they ignore it when they read a checkpoint.
-const ContactsSection = "session.contacts"
+// Names of the checkpoint sections that the other files do not declare.
+const (
+	mainSection     = "session"
+	usersSection    = "session.users"
+	daysSection     = "session.days"
+	personsSection  = "session.persons"
+	chatsSection    = "session.chats"
+	messagesSection = "session.messages"
+	votesSection    = "session.votes"
+	dedupSection    = "session.dedup"
+	endedSection    = "session.ended"
+
+	// ContactsSection holds the repeat contacts.
+	ContactsSection = "session.contacts"
+)
 
 // Sections takes a snapshot of the current state for a checkpoint.
 func (t *State) Sections() []codec.Section {
@@ -27,20 +38,20 @@ func (t *State) Sections() []codec.Section {
 		return codec.Section{Name: name, Version: StateVersion, Write: write}
 	}
 	list := []codec.Section{
-		section("session", func(w *codec.Writer) { w.Raw(small.Bytes()) }),
-		section("session.users", t.users.known.Freeze(putUser)),
-		section("session.days", t.days.sent.Freeze(func(w *codec.Writer, n *uint32) { w.Uint(uint64(*n)) })),
-		section("session.persons", t.users.persons.Freeze(putPerson)),
-		section("session.chats", t.chats.Freeze(putChat)),
+		section(mainSection, func(w *codec.Writer) { w.Raw(small.Bytes()) }),
+		section(usersSection, t.users.known.Freeze(putUser)),
+		section(daysSection, t.days.sent.Freeze(func(w *codec.Writer, n *uint32) { w.Uint(uint64(*n)) })),
+		section(personsSection, t.users.persons.Freeze(putPerson)),
+		section(chatsSection, t.chats.Freeze(putChat)),
 		section(ContactsSection, t.contacts.Freeze(putContact)),
 		section(SegmentsSection, t.segments.freeze()),
 		section(VisitsSection, t.users.pastMidnight.Freeze(putPastMidnight)),
 		section(HandledSection, t.handled.freeze()),
 		section(FailuresSection, t.failures.freeze()),
-		section("session.messages", t.ratings.messages.Freeze(putRatedMessage)),
-		section("session.votes", t.ratings.csat.Freeze(func(w *codec.Writer, v *csatRating) { w.Uint(uint64(v.score)) })),
-		section("session.dedup", t.dedup.known.Freeze()),
-		section("session.ended", t.ended.Freeze(func(w *codec.Writer, at *int64) { w.Int(*at) })),
+		section(messagesSection, t.ratings.messages.Freeze(putRatedMessage)),
+		section(votesSection, t.ratings.csat.Freeze(func(w *codec.Writer, v *csatRating) { w.Uint(uint64(v.score)) })),
+		section(dedupSection, t.dedup.known.Freeze()),
+		section(endedSection, t.ended.Freeze(func(w *codec.Writer, at *int64) { w.Int(*at) })),
 		section(PostscriptsSection, t.endings.Freeze(putEnding)),
 	}
 	if t.origins.count > 0 {
@@ -49,56 +60,42 @@ func (t *State) Sections() []codec.Section {
 	return list
 }
 
+// sectionReader decodes the named section by passing it to get. It fails if the section is newer than the given version.
+type sectionReader = func(section string, version uint64, get func(*codec.Reader)) error
+
 // Restore loads checkpoint sections into an empty State. The State must have the same configuration
 // and the same (bot, channel) pairs as when the sections were saved. If the checkpoint lacks
 // a section, read must return an error that wraps [codec.ErrMissingSection].
-func (t *State) Restore(read func(section string, version uint64, get func(*codec.Reader)) error) error {
-	version := uint64(0)
-	for _, s := range []struct {
-		name  string
-		get   func(*codec.Reader)
-		since uint64 // first version that has the section
-	}{
-		{"session", func(r *codec.Reader) {
-			version = r.Version
-			t.loadSmall(r)
-		}, 1},
-		{"session.users", func(r *codec.Reader) { t.users.known.Restore(r, t.getUser) }, 1},
-		{"session.days", func(r *codec.Reader) {
-			t.days.sent.Restore(r, func(r *codec.Reader, n *uint32) { *n = uint32(r.Uint()) })
-		}, 1},
-		{"session.persons", func(r *codec.Reader) { t.users.persons.Restore(r, t.getPerson) }, 3},
-		{"session.chats", t.loadChats, 1},
-		{"session.messages", func(r *codec.Reader) { t.ratings.messages.Restore(r, t.getRatedMessage) }, 3},
-		{"session.votes", func(r *codec.Reader) { t.ratings.csat.Restore(r, getCSATRating) }, 3},
-		{"session.dedup", t.dedup.known.Restore, 1},
-		{"session.ended", func(r *codec.Reader) { t.ended.Restore(r, func(r *codec.Reader, at *int64) { *at = r.Int() }) }, 4},
-	} {
-		if version > 0 && version < s.since {
-			continue
-		}
-		if err := read(s.name, StateVersion, s.get); err != nil {
-			return err
-		}
-	}
+func (t *State) Restore(read sectionReader) error {
+	read = t.withMigrations(read)
 	for _, s := range []struct {
 		name string
 		get  func(*codec.Reader)
 	}{
+		{mainSection, t.loadSmall},
+		{usersSection, func(r *codec.Reader) { t.users.known.Restore(r, t.getUser) }},
+		{daysSection, func(r *codec.Reader) {
+			t.days.sent.Restore(r, func(r *codec.Reader, n *uint32) { *n = uint32(r.Uint()) })
+		}},
+		{personsSection, func(r *codec.Reader) { t.users.persons.Restore(r, t.getPerson) }},
+		{chatsSection, t.loadChats},
+		{messagesSection, func(r *codec.Reader) { t.ratings.messages.Restore(r, t.getRatedMessage) }},
+		{votesSection, func(r *codec.Reader) { t.ratings.csat.Restore(r, getCSATRating) }},
+		{dedupSection, t.dedup.known.Restore},
+		{endedSection, func(r *codec.Reader) { t.ended.Restore(r, func(r *codec.Reader, at *int64) { *at = r.Int() }) }},
 		{SegmentsSection, t.segments.load},
 		{VisitsSection, func(r *codec.Reader) { t.users.pastMidnight.Restore(r, getPastMidnight) }},
 		{HandledSection, t.loadHandled},
 		{FailuresSection, t.failures.load},
-		{OriginsSection, t.origins.load},
 		{PostscriptsSection, func(r *codec.Reader) { t.endings.Restore(r, getEnding) }},
+		{ContactsSection, func(r *codec.Reader) { t.contacts.Restore(r, getContact) }},
 	} {
-		if err := read(s.name, StateVersion, s.get); err != nil && !errors.Is(err, codec.ErrMissingSection) {
+		if err := read(s.name, StateVersion, s.get); err != nil {
 			return err
 		}
 	}
-	err := read(ContactsSection, StateVersion, func(r *codec.Reader) { t.contacts.Restore(r, getContact) })
-	if errors.Is(err, codec.ErrMissingSection) {
-		t.assignOpenChats()
+	err := read(OriginsSection, StateVersion, t.origins.load)
+	if errors.Is(err, codec.ErrMissingSection) { // the section is written only if there are origins
 		return nil
 	}
 	return err
@@ -153,17 +150,22 @@ func (t *State) saveSmall(w *codec.Writer) {
 
 func (t *State) loadSmall(r *codec.Reader) {
 	t.clock = r.Int()
-	if r.Version >= 3 {
-		t.doubted = r.Bool()
-		t.chats.opened = uint32(r.Uint())
-	}
+	t.doubted = r.Bool()
+	t.chats.opened = uint32(r.Uint())
+	t.loadNames(r)
+	t.chats.topics.load(r)
+	t.loadUserCounts(r)
+}
+
+func (t *State) loadNames(r *codec.Reader) {
 	t.devices.Load(r)
 	t.browsers.Load(r)
 	t.names.Load(r)
 	t.agents.Load(r)
-	if r.Version >= 3 {
-		t.chats.topics.load(r)
-	}
+}
+
+// loadUserCounts reads the counts of the rolling windows and of the current day.
+func (t *State) loadUserCounts(r *codec.Reader) {
 	u := &t.users
 	u.hour = uint32(r.Uint())
 	u.sweep = uint32(r.Uint())
@@ -230,12 +232,17 @@ func putUser(w *codec.Writer, u *user) {
 }
 
 func (t *State) getUser(r *codec.Reader, u *user) {
+	*u = readUser(r)
+	t.checkUser(r, u)
+}
+
+func readUser(r *codec.Reader) user {
 	a := r.Word()
 	b := r.Word()
-	*u = user{uint32(a), packedHour(a >> 32), packedHour(b), packedHour(b >> 32)}
-	if r.Version < 3 {
-		*u = u.fromV1()
-	}
+	return user{uint32(a), packedHour(a >> 32), packedHour(b), packedHour(b >> 32)}
+}
+
+func (t *State) checkUser(r *codec.Reader, u *user) {
 	if int(u.group()) >= len(t.users.groups) {
 		r.Fail()
 	}
@@ -250,13 +257,19 @@ func putPerson(w *codec.Writer, p *person) {
 }
 
 func (t *State) getPerson(r *codec.Reader, p *person) {
+	t.getPersonProfile(r, p)
+	p.lastChat = lastChat(r.Uint())
+	if p.lastChat.outcome() > Contained {
+		r.Fail()
+	}
+}
+
+// getPersonProfile reads the fields of a person other than the last chat.
+func (t *State) getPersonProfile(r *codec.Reader, p *person) {
 	const mask = 1<<nameBits - 1
 	v := r.Word()
 	*p = person{hour: uint32(v >> (2 * nameBits)), device: name(v >> nameBits & mask), browser: name(v & mask)}
-	if r.Version >= 4 {
-		p.lastChat = lastChat(r.Uint())
-	}
-	if !t.validName(p.device) || !t.validName(p.browser) || p.lastChat.outcome() > Contained {
+	if !t.validName(p.device) || !t.validName(p.browser) {
 		r.Fail()
 	}
 }
@@ -287,9 +300,10 @@ func putRatedMessage(w *codec.Writer, m *ratedMessage) {
 
 func (t *State) getRatedMessage(r *codec.Reader, m *ratedMessage) {
 	*m = ratedMessage{uint32(r.Uint()), agentRating(r.Uint())}
-	if r.Version < 4 { // before version 4, the rating took two bits instead of three
-		m.agent = packRating(uint32(m.agent>>4), event.AgentKind(m.agent>>2&3), event.Rating(m.agent&3))
-	}
+	t.checkRatedMessage(r, m)
+}
+
+func (t *State) checkRatedMessage(r *codec.Reader, m *ratedMessage) {
 	if agent := m.agent.agent(); int(agent) > t.agents.Len() && agent != otherAgent {
 		r.Fail()
 	}
@@ -322,6 +336,14 @@ func putChat(w *codec.Writer, c *chat) {
 }
 
 func getChat(r *codec.Reader, c *chat) {
+	getChatState(r, c)
+	if c.session != 0 {
+		c.lastMessage = [3]uint32{uint32(r.Uint()), uint32(r.Uint()), uint32(r.Uint())}
+	}
+}
+
+// getChatState reads the fields of a chat other than the IDs of its last messages.
+func getChatState(r *codec.Reader, c *chat) {
 	c.session = uint32(r.Uint())
 	if c.session == 0 {
 		return
@@ -340,20 +362,17 @@ func getChat(r *codec.Reader, c *chat) {
 	c.pair = metric.Pair(r.Uint())
 	c.flags = chatFlags(r.Uint())
 	c.class = uint8(r.Uint())
-	if r.Version >= 4 {
-		c.lastMessage = [3]uint32{uint32(r.Uint()), uint32(r.Uint()), uint32(r.Uint())}
-	}
 }
 
-// loadChats reads the chats and rebuilds the data derived from them, namely the counts, the set of
-// waiting chats and the timers.
 func (t *State) loadChats(r *codec.Reader) {
+	t.chats.Restore(r, getChat)
+	t.indexChats(r)
+}
+
+// indexChats validates the loaded chats and rebuilds the data derived from them, namely the counts,
+// the set of waiting chats and the timers.
+func (t *State) indexChats(r *codec.Reader) {
 	cs := &t.chats
-	if r.Version < 3 {
-		t.loadLegacyChats(r)
-	} else {
-		cs.Restore(r, getChat)
-	}
 	cs.started = make([]uint32, t.pairs.Len())
 	for i, used := range cs.Used() {
 		if r.Err() != nil {
@@ -371,7 +390,6 @@ func (t *State) loadChats(r *codec.Reader) {
 			cs.started[c.pair]++
 		}
 		if c.has(flagWaiting) {
-			c.handover.clock = 0 // must be 0 for a waiting request, but checkpoint version 3 could hold a stale value
 			cs.startWait(uint32(i), c)
 		}
 	}

@@ -9,8 +9,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// FailuresSection is the name of the checkpoint section that holds the failures of chats. Releases up to 0.6.0 do
-// not write it, and they ignore it when they read a checkpoint.
+// FailuresSection is the name of the checkpoint section that holds the failures of chats.
 const FailuresSection = "session.failures"
 
 // maxFailureRecords limits each table of failures. At the limit, the oldest record is forgotten.

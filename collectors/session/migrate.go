@@ -2,27 +2,113 @@ package session
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// This file reads checkpoint version 1. That version had no person records, which hold the data
-// that a user's devices share. It also kept ratings only within open chats. The tables of persons
-// and ratings therefore start empty after an upgrade.
+// This file reads the checkpoints of earlier releases, whose sections have version 1, 3 or 4.
 
-// fromV1 converts a user record from checkpoint version 1 to the current layout. Version 1 stored
-// the last activity as an hour instead of a minute. It also kept the group index in the top bytes
-// of the first three fields instead of the last three.
-func (u *user) fromV1() user {
-	last := packedHour(u.last)
-	converted := *u
-	converted.last = last.hour()*60 + 59
-	converted.setGroup(last.upper() | u.first.upper()<<8 | u.returned.upper()<<16)
-	return converted
+// firstVersion lists the sections that earlier versions lack. Their tables start empty. Version 1
+// had no person records, and kept ratings only within open chats.
+var firstVersion = map[string]uint64{personsSection: 3, messagesSection: 3, votesSection: 3, endedSection: 4}
+
+// laterSections lists the sections that a checkpoint of any version may lack. Their tables start empty.
+var laterSections = []string{
+	ContactsSection,    // missing up to release 0.4.0
+	SegmentsSection,    // missing up to release 0.4.0
+	VisitsSection,      // missing up to release 0.5.0
+	HandledSection,     // missing up to release 0.5.0
+	FailuresSection,    // missing up to release 0.6.0
+	PostscriptsSection, // missing up to release 0.10.0
+}
+
+// withMigrations returns a reader that also accepts the sections of earlier releases. The caller
+// must read mainSection first, and ContactsSection after the chats and the persons.
+func (t *State) withMigrations(read sectionReader) sectionReader {
+	var mainVersion uint64
+	return func(section string, version uint64, get func(*codec.Reader)) error {
+		if mainVersion < firstVersion[section] {
+			return nil
+		}
+		err := read(section, version, func(r *codec.Reader) {
+			if section == mainSection {
+				mainVersion = r.Version
+			}
+			if !t.loadOldVersion(section, r) {
+				get(r)
+			}
+		})
+		if !errors.Is(err, codec.ErrMissingSection) || !slices.Contains(laterSections, section) {
+			return err
+		}
+		if section == ContactsSection {
+			t.assignOpenChats()
+		}
+		return nil
+	}
+}
+
+// loadOldVersion reads a section if its encoding differs from the current encoding, and reports whether it has done so.
+func (t *State) loadOldVersion(section string, r *codec.Reader) bool {
+	switch {
+	case section == mainSection && r.Version < 3:
+		t.loadSmallV1(r)
+	case section == usersSection && r.Version < 3:
+		t.users.known.Restore(r, t.getUserV1)
+	case section == chatsSection && r.Version < 3:
+		t.loadLegacyChats(r)
+		t.indexChats(r)
+	case section == chatsSection && r.Version < 4:
+		t.chats.Restore(r, getChatV3)
+		t.indexChats(r)
+	case section == personsSection && r.Version < 4:
+		t.users.persons.Restore(r, t.getPersonProfile)
+	case section == messagesSection && r.Version < 4:
+		t.ratings.messages.Restore(r, t.getRatedMessageV3)
+	default:
+		return false
+	}
+	return true
+}
+
+// getChatV3 reads a chat of version 3, which had no message IDs.
+func getChatV3(r *codec.Reader, c *chat) {
+	getChatState(r, c)
+	if c.has(flagWaiting) {
+		c.handover.clock = 0 // must be 0 for a waiting request, but version 3 could hold a stale value
+	}
+}
+
+// getRatedMessageV3 reads a message of version 3, in which the rating took two bits instead of three.
+func (t *State) getRatedMessageV3(r *codec.Reader, m *ratedMessage) {
+	m.session = uint32(r.Uint())
+	packed := agentRating(r.Uint())
+	m.agent = packRating(uint32(packed>>4), event.AgentKind(packed>>2&3), event.Rating(packed&3))
+	t.checkRatedMessage(r, m)
+}
+
+// loadSmallV1 reads mainSection in version 1, which had no doubted clock, chat numbers or topics.
+func (t *State) loadSmallV1(r *codec.Reader) {
+	t.clock = r.Int()
+	t.loadNames(r)
+	t.loadUserCounts(r)
+}
+
+// getUserV1 reads a user of version 1, which stored the last activity as an hour instead of a minute.
+// It also kept the group index in the top bytes of the first three fields instead of the last three.
+func (t *State) getUserV1(r *codec.Reader, u *user) {
+	old := readUser(r)
+	last := packedHour(old.last)
+	*u = old
+	u.last = last.hour()*60 + 59
+	u.setGroup(last.upper() | old.first.upper()<<8 | old.returned.upper()<<16)
+	t.checkUser(r, u)
 }
 
 // legacyChat is an open chat in version 1.
@@ -118,7 +204,7 @@ func (t *State) assignOpenChats() {
 		a, b := t.chats.At(i), t.chats.At(j)
 		return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.session, b.session))
 	})
-	for _, i := range open { // an index may be left over from before a rollback
+	for _, i := range open { // an index may be left over if the state was once rolled back
 		if p, ok := t.users.persons.Get(t.chats.At(i).user); ok && p.lastChat != 0 {
 			stored, _ := t.users.persons.Put(t.chats.At(i).user)
 			stored.lastChat = 0
@@ -131,7 +217,7 @@ func (t *State) assignOpenChats() {
 
 // LastSeen calls f for each hour in which some user was last seen. It passes the user's (bot,
 // channel) pair and the start of the hour in Unix nanoseconds. Only the hours that are kept for the
-// rolling windows are available.
+// rolling windows are available. It supplies the times of the last events if a checkpoint lacks them.
 func (t *State) LastSeen(f func(metric.Pair, int64)) {
 	for i := range t.users.groups {
 		for _, h := range t.users.groups[i].active.hours {

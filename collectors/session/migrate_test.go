@@ -156,9 +156,9 @@ func TestVersion3RecordsAreDecoded(t *testing.T) {
 	var m ratedMessage
 	var p person
 	var c chat
-	state.getRatedMessage(r, &m)
-	state.getPerson(r, &p)
-	getChat(r, &c)
+	state.getRatedMessageV3(r, &m)
+	state.getPersonProfile(r, &p)
+	getChatV3(r, &c)
 	require.NoError(t, r.Err())
 	require.Equal(t, ratedMessage{9, packRating(1, event.KindWorkflow, event.Neutral)}, m)
 	require.Equal(t, person{hour: 500, device: 1, browser: 2}, p)

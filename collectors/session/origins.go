@@ -9,8 +9,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// OriginsSection is the name of the checkpoint section that holds the origins. Only an exporter with a mapping writes it. Releases up to
-// 0.9.0 ignore it.
+// OriginsSection is the name of the checkpoint section that holds the origins. Only an exporter with a mapping writes it.
 const OriginsSection = "session.origins"
 
 // maxChatsPerID limits the work for an event whose chat ID many bots and channels use.

@@ -10,8 +10,7 @@ import (
 // A postscript is an event that follows soon after chat.ended, such as the user's "thanks", the answer to a survey, or a human
 // agent's goodbye. Its time cannot tell it from a new question, so it starts a chat only if somebody reacts to it.
 
-// PostscriptsSection is the name of the checkpoint section that holds the endings. Releases up to 0.10.0 do not write it, and they
-// ignore it when they read a checkpoint.
+// PostscriptsSection is the name of the checkpoint section that holds the endings.
 const PostscriptsSection = "session.postscripts"
 
 // longPause is the time after which a message no longer refers to what came before it.

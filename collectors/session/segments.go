@@ -8,8 +8,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// SegmentsSection is the name of the checkpoint section that holds the segments of chats. Releases up
-// to 0.4.0 do not write it, and they ignore it when they read a checkpoint.
+// SegmentsSection is the name of the checkpoint section that holds the segments of chats.
 const SegmentsSection = "session.segments"
 
 // segment is the name of a segment. All chats of a segment share one copy of the name.

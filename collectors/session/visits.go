@@ -37,8 +37,7 @@ type Visit struct {
 	Users           int  // 1, or -1 to correct an earlier Visit
 }
 
-// VisitsSection is the name of the checkpoint section that holds users.pastMidnight. Releases up to 0.5.0
-// do not write it, and they ignore it when they read a checkpoint.
+// VisitsSection is the name of the checkpoint section that holds users.pastMidnight.
 const VisitsSection = "session.visits"
 
 // pastMidnight tells the date of a user's latest return and handover request in time zones such as India's.
