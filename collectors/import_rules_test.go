@@ -139,6 +139,9 @@ func TestImports(t *testing.T) {
 				if under(from, "cmd/internal/daemon") {
 					require.False(t, under(ours, "cmd/internal/analysis", "cmd/internal/check"), "%s imports the command %s", s.path, to)
 				}
+				if under(from, "exporter/util") {
+					require.True(t, under(ours, "exporter/util", "collectors"), "%s is a helper, but imports %s", s.path, to)
+				}
 				if slices.Contains(core, from) {
 					require.Contains(t, core, ours, "%s is in the core, but imports %s", s.path, to)
 				}

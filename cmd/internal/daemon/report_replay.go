@@ -58,7 +58,8 @@ func (s *streamReader) extent(ctx context.Context) (stream.Extent, error) {
 // events returns the stream as a source that leaves time and memory for the engine. It calls cancel if memory runs
 // short. o.Progress must be set.
 func (s *streamReader) events(cancel context.CancelCauseFunc, period report.Period, o count.StreamOptions) *report.Events {
-	o.Progress = throttle.Progress(s.engine, cancel, o.Progress)
+	pending := func() uint64 { return s.engine.Status().Pending }
+	o.Progress = throttle.Progress(pending, cancel, o.Progress)
 	return s.input().ReportSource(period, o)
 }
 

@@ -108,7 +108,8 @@ func (f *Finder) read(ctx context.Context, questions []*why.Question, i *inciden
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	maxHeap := liveHeap() + f.limits.heap
-	afterBatch := throttle.Progress(f.cfg.Engine, cancel, func(_, _ uint64) {
+	pending := func() uint64 { return f.cfg.Engine.Status().Pending }
+	afterBatch := throttle.Progress(pending, cancel, func(_, _ uint64) {
 		if heapExceeds(maxHeap) {
 			cancel(errHeapLimit)
 		}

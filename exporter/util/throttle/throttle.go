@@ -7,8 +7,6 @@ import (
 	"runtime"
 	"runtime/metrics"
 	"time"
-
-	"github.com/bot-exporter/bot-exporter/exporter/engine"
 )
 
 const (
@@ -23,7 +21,8 @@ const (
 var ErrMemory = errors.New("the exporter came close to its memory limit")
 
 // Progress extends the function that a replay calls after each batch. The result pauses, and calls cancel if memory runs short.
-func Progress(eng *engine.Engine, cancel context.CancelCauseFunc, progress func(done, all uint64)) func(done, all uint64) {
+// The function pending returns the number of messages that the engine has not applied yet.
+func Progress(pending func() uint64, cancel context.CancelCauseFunc, progress func(done, all uint64)) func(done, all uint64) {
 	heap := newHeapGuard()
 	resumed := time.Now()
 	return func(done, all uint64) {
@@ -31,7 +30,7 @@ func Progress(eng *engine.Engine, cancel context.CancelCauseFunc, progress func(
 		if heap.exceeded() {
 			cancel(ErrMemory)
 		}
-		time.Sleep(replayPause(eng.Status(), time.Since(resumed)))
+		time.Sleep(replayPause(pending(), time.Since(resumed)))
 		runtime.Gosched() // Let counting and scrapes run.
 		resumed = time.Now()
 	}
@@ -39,9 +38,9 @@ func Progress(eng *engine.Engine, cancel context.CancelCauseFunc, progress func(
 
 // replayPause returns the pause between two batches of a replay. While the engine has a backlog, the
 // replay pauses for as long as it has worked.
-func replayPause(eng engine.Status, worked time.Duration) time.Duration {
+func replayPause(pending uint64, worked time.Duration) time.Duration {
 	const maxPause = 100 * time.Millisecond
-	if eng.Pending > backlogMessages {
+	if pending > backlogMessages {
 		return min(worked, maxPause)
 	}
 	return 0

@@ -7,14 +7,12 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
-
-	"github.com/bot-exporter/bot-exporter/exporter/engine"
 )
 
 func TestReplayPausesOnlyWhileTheEngineHasABacklog(t *testing.T) {
-	assert.Zero(t, replayPause(engine.Status{Pending: 1000}, time.Second))
-	assert.Equal(t, 7*time.Millisecond, replayPause(engine.Status{Pending: 1001}, 7*time.Millisecond))
-	assert.Equal(t, 100*time.Millisecond, replayPause(engine.Status{Pending: 1001}, time.Second))
+	assert.Zero(t, replayPause(1000, time.Second))
+	assert.Equal(t, 7*time.Millisecond, replayPause(1001, 7*time.Millisecond))
+	assert.Equal(t, 100*time.Millisecond, replayPause(1001, time.Second))
 }
 
 func TestReplayMayUseSeventyPercentOfTheMemoryLimit(t *testing.T) {
