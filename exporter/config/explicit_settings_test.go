@@ -34,6 +34,25 @@ func TestExplicitSettingsOverrideFingerprint(t *testing.T) {
 	require.Equal(t, []string{"whatsapp"}, released.KPIs.Session.UserSessions)
 }
 
+// Releases up to 0.12.0 stored the entry "former" for a data directory of release 0.1.0.
+func TestFingerprintWithARemovedEntryKeepsItsSettings(t *testing.T) {
+	const stored = `{"former":"messengers","chats.idle_timeouts":"map[voice:2h0m0s web:30m0s whatsapp:24h0m0s]","chats.user_sessions":"[\"whatsapp\"]"}`
+	previous := Defaults().WithFingerprint(stored)
+	require.Equal(t, []string{"whatsapp"}, previous.KPIs.Session.UserSessions)
+	require.Equal(t, map[string]time.Duration{"voice": 2 * time.Hour, "web": 30 * time.Minute, "whatsapp": 24 * time.Hour},
+		previous.KPIs.Session.IdleTimeouts)
+	require.NotContains(t, previous.Fingerprint(), "former")
+	require.Contains(t, Defaults().ChangesFrom(previous), "chats.user_sessions: [whatsapp] -> [whatsapp, messenger,")
+}
+
+func TestConfiguredTimeoutsLeaveTheDefaultsUnchanged(t *testing.T) {
+	c := Defaults()
+	require.NoError(t, c.Load(strings.NewReader("chats: {idle_timeout: 45m, idle_timeouts: {Telegram: 1h}}")))
+	require.Equal(t, time.Hour, timeoutOf(c, "telegram"))
+	require.Equal(t, 24*time.Hour, timeoutOf(Defaults(), "telegram"))
+	require.Len(t, Defaults().KPIs.Session.IdleTimeouts, 15)
+}
+
 func TestWebInheritsIdleTimeoutUnlessSet(t *testing.T) {
 	for text, want := range map[string]time.Duration{
 		"": 30 * time.Minute, "idle_timeout: 45m": 45 * time.Minute, "idle_timeouts: {web: 5m}": 5 * time.Minute,

@@ -21,7 +21,7 @@ func TestFingerprintRecordsTheMappingAndItsAbsence(t *testing.T) {
 	first := withMapping("# <ä>\n.a")
 	second := withMapping(".b")
 
-	assert.NotContains(t, plain.Fingerprint(), "mapping", "replicas compare fingerprints with earlier releases")
+	assert.NotContains(t, plain.Fingerprint(), "mapping", "a fingerprint has the entry only if there is a mapping")
 	assert.Equal(t, first.Fingerprint(), second.WithFingerprint(first.Fingerprint()).Fingerprint())
 	assert.Nil(t, first.WithFingerprint(plain.Fingerprint()).Mapping)
 	assert.Equal(t, "mapping: none -> "+first.Mapping.String(), first.ChangesFrom(plain))
