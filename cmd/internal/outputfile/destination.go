@@ -1,6 +1,7 @@
 package outputfile
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -82,6 +83,12 @@ func asDescriptorDir(dir string) string {
 		return ""
 	}
 	return resolved
+}
+
+// dir returns the directory of the destination. Unlike filepath.Dir, it keeps "..".
+func (d destination) dir() string {
+	dir, _ := filepath.Split(d.path)
+	return cmp.Or(dir, ".")
 }
 
 // isReplaced reports whether the destination gets its content by a rename. The file behind a descriptor must stay the same file,

@@ -4,14 +4,14 @@ package outputfile
 
 import (
 	"cmp"
-	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"syscall"
+
+	"github.com/google/renameio/v2"
 )
 
 // Write calls fill with a file whose content ends up under the given name. It follows symbolic links. A regular file is replaced
@@ -38,8 +38,7 @@ func Dir(name string) string {
 	if err != nil || !to.isReplaced() {
 		return ""
 	}
-	dir, _ := filepath.Split(to.path)
-	return cmp.Or(dir, ".")
+	return to.dir()
 }
 
 // openError leaves the path out of err, because the caller knows the name and a temporary name means nothing to the user.
@@ -48,82 +47,40 @@ func openError(verb string, err error) error {
 }
 
 // replace fills a temporary file next to the destination, and renames it.
-func replace(to destination, fill func(*os.File) error) error {
+func replace(to destination, fill func(*os.File) error) (err error) {
 	exists := to.info != nil
 	mode := fs.FileMode(0o666) // the umask applies
 	if exists {
 		mode = 0o600 // a process that opens the file now could read it even after its permissions have changed
 	}
-	dir, _ := filepath.Split(to.path)
-	temp, err := os.OpenFile(dir+".bot-exporter-"+rand.Text()+".tmp", os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
-	if exists && forbidsReplacing(err) {
-		return overwriteViaTempDir(to.path, fill)
+	dir, err := filepath.EvalSymlinks(to.dir()) // renameio removes "..", which is wrong if the directory has links
+	if err != nil {
+		return openError("create", err)
+	}
+	temp, err := renameio.NewPendingFile(to.path, renameio.WithTempDir(dir), renameio.WithPermissions(mode))
+	if err != nil && exists {
+		return replaceError(err)
 	}
 	if err != nil {
 		return openError("create", err)
 	}
-	err = fill(temp)
-	if err == nil {
-		copyPermissions(temp, to.path)
+	defer func() { err = errors.Join(err, temp.Cleanup()) }()
+	if err := fill(temp.File); err != nil {
+		return err
 	}
-	if err := errors.Join(err, temp.Close()); err != nil {
-		return errors.Join(err, os.Remove(temp.Name()))
+	// renameio.WithExistingPermissions copies only the mode, which would give another group access to the file.
+	copyPermissions(temp.File, to.path)
+	if err := temp.CloseAtomicallyReplace(); err != nil {
+		return replaceError(err)
 	}
-	err = os.Rename(temp.Name(), to.path)
-	if err == nil {
-		return nil
-	}
-	if exists && forbidsReplacing(err) {
-		err = overwriteFromFile(to.path, temp.Name())
-	}
-	return errors.Join(err, os.Remove(temp.Name()))
+	return nil
 }
 
-// forbidsReplacing reports whether an error means that the directory entry of a file cannot be changed, although the file may be
-// writable. That happens in another user's directory, and with a single file that is mounted into a container.
-func forbidsReplacing(err error) bool {
-	return errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS) || errors.Is(err, syscall.EBUSY)
-}
-
-// overwriteViaTempDir fills a file in the system's temporary directory, and then copies its content to path.
-func overwriteViaTempDir(path string, fill func(*os.File) error) error {
-	probe, err := os.OpenFile(path, os.O_WRONLY, 0) // fail before the work is done
-	if err != nil {
-		return openError("open", err)
+// replaceError is like openError. It adds a remedy if the directory entry cannot be changed, although the file may be writable.
+// That happens in another user's directory, and with a single file that is mounted into a container.
+func replaceError(err error) error {
+	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS) || errors.Is(err, syscall.EBUSY) {
+		return fmt.Errorf("%w; choose a directory in which you can create and replace files", openError("replace", err))
 	}
-	probe.Close()
-	temp, err := os.CreateTemp("", "bot-exporter-*")
-	if err != nil {
-		return err
-	}
-	defer temp.Close()
-	if err := os.Remove(temp.Name()); err != nil {
-		return err
-	}
-	if err := fill(temp); err != nil {
-		return err
-	}
-	if _, err := temp.Seek(0, io.SeekStart); err != nil {
-		return err
-	}
-	return overwrite(path, temp)
-}
-
-func overwriteFromFile(path, source string) error {
-	content, err := os.Open(source)
-	if err != nil {
-		return err
-	}
-	defer content.Close()
-	return overwrite(path, content)
-}
-
-// overwrite changes a file in place. It is the last resort, because a full disk would leave partial content.
-func overwrite(path string, content io.Reader) error {
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_TRUNC|syscall.O_NOFOLLOW, 0)
-	if err != nil {
-		return err
-	}
-	_, err = io.Copy(file, content)
-	return errors.Join(err, file.Close())
+	return openError("replace", err)
 }

@@ -130,8 +130,24 @@ func TestConcurrentWritersAndOtherFilesAreLeftAlone(t *testing.T) {
 	require.Equal(t, []string{"out", "out.tmp"}, namesIn(t, "."))
 }
 
-func TestNameMayHaveTheMaximumLength(t *testing.T) {
-	require.NoError(t, Write(filepath.Join(t.TempDir(), strings.Repeat("a", 255)), writeNew))
+// The temporary name is up to 20 bytes longer, and file systems allow 255 bytes.
+func TestNameMayHave235Bytes(t *testing.T) {
+	require.NoError(t, Write(filepath.Join(t.TempDir(), strings.Repeat("a", 235)), writeNew))
+}
+
+func TestTemporaryFileIsNextToTheTargetOfALink(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.MkdirAll("shared/inner", 0o700))
+	require.NoError(t, os.Symlink("shared/inner", "alias"))
+	require.NoError(t, Write("alias/../out", func(file *os.File) error {
+		require.Equal(t, "shared", filepath.Dir(file.Name()))
+		return nil
+	}))
+}
+
+func TestDeviceIsWrittenDirectly(t *testing.T) {
+	require.Empty(t, Dir(os.DevNull))
+	require.NoError(t, Write(os.DevNull, writeNew))
 }
 
 func TestPipeBehindALinkIsWrittenDirectly(t *testing.T) {
@@ -184,33 +200,9 @@ func TestFailedRenameIsReported(t *testing.T) {
 	require.Equal(t, []string{"out"}, namesIn(t, "."))
 }
 
-func TestOnlyAProtectedDirectoryEntryCausesOverwriting(t *testing.T) {
-	for errno, want := range map[syscall.Errno]bool{syscall.EACCES: true, syscall.EROFS: true, syscall.EBUSY: true, syscall.ENOSPC: false} {
-		require.Equal(t, want, forbidsReplacing(&fs.PathError{Err: errno}), errno)
+func TestOnlyAProtectedDirectoryEntryGetsARemedy(t *testing.T) {
+	const remedy = "; choose a directory in which you can create and replace files"
+	for errno, want := range map[syscall.Errno]string{syscall.EACCES: remedy, syscall.EROFS: remedy, syscall.EBUSY: remedy, syscall.ENOSPC: ""} {
+		require.EqualError(t, replaceError(&fs.PathError{Err: errno}), "failed to replace the file: "+errno.Error()+want)
 	}
-}
-
-func TestOverwritingChangesTheSameFileOnlyAfterSuccess(t *testing.T) {
-	dir := t.TempDir()
-	t.Chdir(dir)
-	t.Setenv("TMPDIR", dir)
-	require.NoError(t, os.WriteFile("out", []byte("longer"), 0o600))
-	before := infoOf(t, "out")
-	require.ErrorIs(t, overwriteViaTempDir("out", func(*os.File) error { return io.EOF }), io.EOF)
-	require.Equal(t, "longer", testutil.ReadText(t, "out"))
-	require.NoError(t, overwriteViaTempDir("out", writeNew))
-	require.Equal(t, "new", testutil.ReadText(t, "out"))
-	require.Equal(t, []string{"out"}, namesIn(t, "."))
-	require.NoError(t, overwriteFromFile("out", oldFile(t, "source", 0o600)))
-	require.Equal(t, "old", testutil.ReadText(t, "out"))
-	require.True(t, os.SameFile(before, infoOf(t, "out")))
-
-	require.EqualError(t, overwriteViaTempDir("missing", nil), "failed to open the file: no such file or directory")
-	require.ErrorIs(t, overwriteFromFile("out", "missing"), fs.ErrNotExist)
-	require.ErrorIs(t, overwriteFromFile("out", "."), syscall.EISDIR)
-	require.NoError(t, os.Symlink("out", "link"))
-	require.ErrorIs(t, overwriteFromFile("link", "source"), syscall.ELOOP)
-	require.ErrorIs(t, overwriteViaTempDir("link", writeNew), syscall.ELOOP)
-	t.Setenv("TMPDIR", "missing")
-	require.ErrorIs(t, overwriteViaTempDir("out", writeNew), fs.ErrNotExist)
 }

@@ -1,7 +1,6 @@
 package outputfile
 
 import (
-	"errors"
 	"io/fs"
 	"os"
 	"syscall"
@@ -28,7 +27,6 @@ func enterDirAsRoot(t *testing.T, mode fs.FileMode) {
 // writeAsNobody calls Write without the privileges of root.
 func writeAsNobody(t *testing.T, name string, fill func(*os.File) error) error {
 	t.Helper()
-	t.Setenv("TMPDIR", "/tmp")
 	require.NoError(t, syscall.Seteuid(nobodyID))
 	defer func() { require.NoError(t, syscall.Seteuid(0)) }()
 	return Write(name, fill)
@@ -52,17 +50,15 @@ func TestGroupPermissionsDoNotPassToAnotherGroup(t *testing.T) {
 	}
 }
 
-func TestWritableFileThatCannotBeReplacedIsOverwritten(t *testing.T) {
+func TestWritableFileThatCannotBeReplacedIsLeftAlone(t *testing.T) {
 	for name, mode := range map[string]fs.FileMode{"read-only directory": 0o755, "sticky directory": 0o777 | fs.ModeSticky} {
 		t.Run(name, func(t *testing.T) {
 			enterDirAsRoot(t, mode)
 			require.NoError(t, os.Chown(oldFile(t, "out", 0o666), otherID, otherID))
-			failure := errors.New("failure")
-			require.ErrorIs(t, writeAsNobody(t, "out", func(file *os.File) error { return errors.Join(writeNew(file), failure) }), failure)
+			err := writeAsNobody(t, "out", writeNew)
+			require.ErrorIs(t, err, fs.ErrPermission)
+			require.ErrorContains(t, err, "choose a directory")
 			require.Equal(t, "old", testutil.ReadText(t, "out"))
-
-			require.NoError(t, writeAsNobody(t, "out", writeNew))
-			require.Equal(t, "new", testutil.ReadText(t, "out"))
 			require.Equal(t, []string{"out"}, namesIn(t, "."))
 		})
 	}
