@@ -26,6 +26,8 @@ const (
 	maxReusedKeys    = 64
 )
 
+const byteOrderMark = "\uFEFF"
+
 // reset starts to parse a message, and invalidates all earlier values. Like jq, the parser accepts repeated keys and invalid UTF-8. Text
 // that a bot has cut off in the middle of a character must not cost the event.
 func (p *jsonParser) reset(message []byte) {

@@ -42,10 +42,24 @@ func checkFormat(first []byte) error {
 	if bytes.HasPrefix(first, []byte(zipMagic)) {
 		return ErrZipArchive
 	}
+	if isUnmarkedUTF16(first) {
+		return unsupportedFormatError("UTF-16 without a byte-order mark", "convert it to UTF-8, for example with iconv")
+	}
 	if isBinary(first) {
 		return unsupportedFormatError("not text", expectText)
 	}
 	return nil
+}
+
+// isUnmarkedUTF16 reports whether the input starts with two characters in UTF-16. In the Latin, Greek, Cyrillic, Hebrew and Arabic
+// scripts, their high bytes are control characters.
+func isUnmarkedUTF16(first []byte) bool {
+	if len(first) < 4 {
+		return false
+	}
+	isLittleEndian := !isControl(first[0]) && isControl(first[1]) && !isControl(first[2]) && isControl(first[3])
+	isBigEndian := isControl(first[0]) && !isControl(first[1]) && isControl(first[2]) && !isControl(first[3])
+	return isLittleEndian || isBigEndian
 }
 
 // isBinary reports whether there are control characters before the first "{". A few are allowed after the first line, because the

@@ -3,16 +3,15 @@ package rows
 import (
 	"testing"
 
-	"github.com/stretchr/testify/require"
-	"golang.org/x/text/encoding/charmap"
+	"github.com/stretchr/testify/assert"
 )
 
-func TestEveryByteOfWindows1252IsDecoded(t *testing.T) {
-	var all []byte
-	for b := range 256 {
-		all = append(all, byte(b))
+func TestOnlyInvalidUTF8IsDecodedAsWindows1252(t *testing.T) {
+	for text, want := range map[string]string{
+		"München “5 €”":             "München “5 €”",
+		"M\xfcnchen \x935 \x80\x94": "München “5 €”",
+		"unassigned \x81":           "unassigned \uFFFD",
+	} {
+		assert.Equal(t, want, toUTF8(text))
 	}
-	want, err := charmap.Windows1252.NewDecoder().Bytes(all)
-	require.NoError(t, err)
-	require.Equal(t, string(want), toUTF8(string(all)))
 }
