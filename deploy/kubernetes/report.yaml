@@ -31,7 +31,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           initContainers:
             - name: page
-              image: &image ghcr.io/bot-exporter/bot-exporter:0.12.0-dev
+              image: &image ghcr.io/bot-exporter/bot-exporter:0.13.0-dev
               args: [report, --prometheus.url=http://prometheus:9090, --time.zone=Europe/Rome, --format=html, --output=/report/week.html]
               volumeMounts: &mounts [{name: report, mountPath: /report}]
               securityContext: &security {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
