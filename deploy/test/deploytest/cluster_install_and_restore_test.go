@@ -200,14 +200,20 @@ func (i *installation) backUpAndRestore() {
 // its containers, and deletes the pod. The first example restores backup.tar.
 func (i *installation) restoreOnto(claim string) {
 	i.t.Helper()
+	i.startMaintenancePod(claim)
+	restored := i.paste(block(i.t, manifestsPage, "checkpoint restore"))
+	require.Regexp(i.t, `(?m)^/data/checkpoints/checkpoint-\d+-\d+\.snap$`, restored)
+	i.paste(block(i.t, manifestsPage, "-c shell"))
+	i.paste(block(i.t, manifestsPage, "delete pod bot-exporter-maintenance"))
+}
+
+// startMaintenancePod starts the maintenance pod on a volume claim.
+func (i *installation) startMaintenancePod(claim string) {
+	i.t.Helper()
 	start := strings.NewReplacer(
 		"claim=data-bot-exporter-0", "claim="+claim,
 		// The cluster cannot pull images, and its pause image is built from BusyBox.
 		"| kubectl", "| sed 's|image: busybox.*|image: localhost/pause:1|' | kubectl",
 	).Replace(block(i.t, manifestsPage, "maintenance-pod.yaml"))
 	i.paste(start)
-	restored := i.paste(block(i.t, manifestsPage, "checkpoint restore"))
-	require.Regexp(i.t, `(?m)^/data/checkpoints/checkpoint-\d+-\d+\.snap$`, restored)
-	i.paste(block(i.t, manifestsPage, "-c shell"))
-	i.paste(block(i.t, manifestsPage, "delete pod bot-exporter-maintenance"))
 }

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"os"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -22,10 +23,14 @@ func TestClusterCountsOnceThroughRandomChanges(t *testing.T) {
 	random := rand.New(rand.NewPCG(seed, 0))
 	t.Logf("set RAPID_SEED=%d to reproduce this order", seed)
 	i := newInstallation(t)
-	i.paste(block(t, chartPage, "helm install"))
-	i.createSecrets()
 	releases := releasesWithImages(t)
 	latest := releaseTag(releases[len(releases)-1])
+	i.paste(strings.ReplaceAll(block(t, chartPage, "helm install"), "TAG", latest))
+	i.createSecrets()
+	upgrade := func() {
+		i.upgrade("image.tag=local")
+		i.upgrade("image.tag=local") // "helm rollback" must not return to the release, which need not read the new data
+	}
 	pick := func(values ...string) func() {
 		return func() { i.upgrade(values[random.IntN(len(values))]) }
 	}
@@ -34,11 +39,11 @@ func TestClusterCountsOnceThroughRandomChanges(t *testing.T) {
 		make func()
 	}{
 		{"change the number of replicas", pick("replicas=1", "replicas=2")},
-		{"change the version", pick("image.tag="+latest, "image.tag=local")},
+		{"upgrade", upgrade},
 		{"change a setting", pick("timeZone=Europe/Rome", "config.chats.idle_timeouts.web=20m", "checkpointInterval=1s", "log.level=debug")},
-		{"roll back", func() { i.paste("helm rollback bot-exporter --namespace bots --wait") }},
+		{"undo the last change of values", func() { i.paste("helm rollback bot-exporter --namespace bots --wait") }},
 		{"restore", func() {
-			i.upgrade("image.tag=local") // the previous release has different commands
+			upgrade() // the documented commands are those of this version
 			i.backUpAndRestore()
 		}},
 		{"send events over HTTP", func() {

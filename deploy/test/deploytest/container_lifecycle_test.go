@@ -1,6 +1,7 @@
 package deploytest
 
 import (
+	"bytes"
 	"context"
 	"os"
 	"os/exec"
@@ -141,8 +142,7 @@ func (b *broker) load(t *testing.T, events int) (stored *atomic.Int64, done <-ch
 }
 
 // No counter may fall when an earlier release is upgraded to this version on the same volume. After
-// a rollback, the earlier release must either continue from the new checkpoint or refuse to start.
-// Nothing may be lost either way.
+// a rollback with the backup, the earlier release must count the later events again.
 func TestContainerUpgrade(t *testing.T) {
 	for _, release := range releasesWithImages(t) {
 		t.Run(release, func(t *testing.T) { upgradeContainer(t, release) })
@@ -159,6 +159,12 @@ func upgradeContainer(t *testing.T, release string) {
 	old.waitForCount(t, 1000)
 	_, page := old.Get("/metrics")
 	require.Equal(t, 0, old.Stop(syscall.SIGTERM))
+	var backup []byte
+	if hasBackupCommand(release) {
+		var err error
+		backup, err = exec.Command(proctest.Tool(t, "PODMAN"), "run", "--rm", "--network=none", data[0], before, "checkpoint", "backup").Output()
+		require.NoError(t, err)
+	}
 
 	s := serve(t, exporterImage, data, flags...)
 	s.waitForCount(t, 1000)
@@ -171,13 +177,15 @@ func upgradeContainer(t *testing.T, release string) {
 	s.waitForCount(t, 1500)
 	require.Equal(t, 0, s.Stop(syscall.SIGTERM))
 
-	c := start(t, before, data, append([]string{"serve", "--web.listen-address=" + proctest.Loopback() + ":0"}, flags...)...)
-	c.Until("it listens or refuses", func() bool { return !c.Running() || proctest.Address.MatchString(c.Err.String()) })
-	if readsCurrentCheckpoints(release) {
-		(&servedContainer{proctest.Listening(c.Process), c}).waitForCount(t, 1500)
-	}
-	if c.Running() {
-		c.Stop(syscall.SIGTERM)
+	if hasBackupCommand(release) {
+		data = []string{"--volume=" + volume(t) + ":/data"} // as empty as after moving the checkpoints aside
+		restore := exec.Command(proctest.Tool(t, "PODMAN"), "run", "--rm", "--interactive", "--network=none", data[0], exporterImage,
+			"checkpoint", "restore", "-")
+		restore.Stdin = bytes.NewReader(backup)
+		proctest.Run(t, restore)
+		old = serve(t, before, data, flags...)
+		old.waitForCount(t, 1500)
+		require.Equal(t, 0, old.Stop(syscall.SIGTERM))
 	}
 	s = serve(t, exporterImage, data, flags...)
 	s.waitForCount(t, 1500)

@@ -43,6 +43,5 @@ func releasesWithImages(t *testing.T) []string {
 // releaseTag returns the tag that .tools/scripts/containers gives to the image of a release.
 func releaseTag(release string) string { return "release-" + release }
 
-// readsCurrentCheckpoints reports whether an earlier release can read this version's checkpoints,
-// so that a rollback needs no backup. The first release predates the current checkpoint format.
-func readsCurrentCheckpoints(release string) bool { return release != "8fec5d7" }
+// hasBackupCommand reports whether an earlier release can take the backup that a rollback needs.
+func hasBackupCommand(release string) bool { return release != "8fec5d7" && release != "673ff6d" }

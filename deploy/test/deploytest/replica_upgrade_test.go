@@ -23,7 +23,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 )
 
-const replicaRunbook = "runbooks/BotReplicasDiverged.md"
+const (
+	replicaRunbook = "runbooks/BotReplicasDiverged.md"
+	upgradeGuide   = "docs/how-to/upgrade.md"
+)
 
 // A scrapedReplica keeps its data directory and its address across restarts.
 type scrapedReplica struct {
@@ -182,22 +185,37 @@ func TestUpgradeOfReplicasLowersNoScrapedCounter(t *testing.T) {
 	}
 }
 
-func TestRollbackWithTheCurrentDataDirectoryLowersNoScrapedCounter(t *testing.T) {
+// The old release must read everything that the current version restores from its backup, and count the later events again.
+func TestRollbackRestoresTheBackupAndLosesNoEvent(t *testing.T) {
 	t.Parallel()
+	restore := section(t, upgradeGuide, "Roll back")[0]
 	for _, commit := range []string{"096f38d3", proctest.LatestRelease()} {
 		t.Run(commit, func(t *testing.T) {
 			released := proctest.BuildRelease(t, commit, t.TempDir())
 			s := startScrapedReplicas(t, released)
-			for _, program := range []string{proctest.Program(t), released} {
-				s.stop(s.first)
-				s.start(s.first, program)
-				s.waitForScrapes()
-				s.sendChats()
-				s.waitForScrapes()
-			}
+			s.stop(s.first)
+			dir := t.TempDir()
+			backUp := exec.Command("bash", "-ec", `"$0" checkpoint backup --storage.path="$1" > backup.tar`, released, s.first.dir)
+			backUp.Dir = dir
+			proctest.Run(t, backUp)
+			s.start(s.first, proctest.Program(t))
+			s.sendChats()
+			s.waitForScrapes()
 
-			assert.Equal(t, "0", s.fallenCounters("manual"))
+			s.stop(s.first)
+			shell := exec.Command("bash", "-ec", "systemctl() { :; }\n"+strings.ReplaceAll(restore, "/var/lib/bot-exporter", s.first.dir))
+			shell.Dir = dir
+			shell.Env = append(os.Environ(), pathWithProgram(t))
+			proctest.Run(t, shell)
+			proctest.Run(t, exec.Command(released, "checkpoint", "verify", s.first.dir))
+			s.start(s.first, released)
+			s.sendChats()
+			s.waitForScrapes()
+
 			assert.Equal(t, 6.0, s.first.Value("bot_messages_total", `sender="user"`))
+			for _, name := range []string{"bot_chats_started_total", "bot_users_new_total"} {
+				assert.Equal(t, s.second.Value(name), s.first.Value(name), "%s must be as on the replica that was never upgraded", name)
+			}
 		})
 	}
 }
