@@ -16,6 +16,9 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
+// NonBreakingSpaceHint continues a sentence that starts with a line number.
+const NonBreakingSpaceHint = "contains a non-breaking space (U+00A0); replace it with a regular space"
+
 // commonMistakes lists easily overlooked causes of YAML syntax errors, each with a hint for the
 // error message.
 var commonMistakes = []struct {
@@ -23,7 +26,7 @@ var commonMistakes = []struct {
 	hint string
 }{
 	{regexp.MustCompile(`(?m)^ *\t+[^\s#]`), "begins with a tab; indent with spaces"},
-	{regexp.MustCompile(`\x{a0}`), "contains a non-breaking space (U+00A0); replace it with a regular space"},
+	{regexp.MustCompile(`\x{a0}`), NonBreakingSpaceHint},
 	{regexp.MustCompile("(?m)^```"), "is a Markdown code fence; remove it"},
 }
 
