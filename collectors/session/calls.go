@@ -7,7 +7,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// longestSilence is the time without activity after which the end of a call is taken for an expired session.
+// longestSilence is the time without activity after which the end of a call is taken for an expired session. An end that is
+// dated after the hang-up can therefore lengthen the call by this much, or by more if the caller was put through.
 const longestSilence = int64(5 * time.Minute)
 
 // isHangUp reports whether an event ends a call that has lasted beyond its last activity.

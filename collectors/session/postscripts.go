@@ -45,7 +45,8 @@ func (t *State) postscriptTo(f *Fact, key uint64) (ending, bool) {
 }
 
 // isAgentsGoodbye reports whether an event is a human agent's postscript to an escalated chat. It must not open a chat, because
-// the user's next conversation with the bot would count as escalated.
+// the user's next conversation with the bot would count as escalated. If the user replies later or twice, that chat is therefore
+// abandoned, or contained if the bot answers.
 func (t *State) isAgentsGoodbye(f *Fact, key uint64) bool {
 	if f.Kind != event.MessageOperator {
 		return false
