@@ -26,34 +26,52 @@ func inGuide(t *testing.T, pattern string) [][]string {
 	return matches
 }
 
-func TestGuideCountsItsThreeServicesAsOneChat(t *testing.T) {
+func TestGuideAndREADMECountTheThreeServicesAsOneChat(t *testing.T) {
 	var dump strings.Builder
 	for _, m := range inGuide(t, `(?m)^(support\.\w+) +(.*)`) {
 		require.NoError(t, json.NewEncoder(&dump).Encode(map[string]any{"Subject": m[1], "Reply": "", "Data": []byte(m[2])}))
 	}
-	output := replayMapped(t, inGuide(t, `(?s)<<'END'\n(.*?)END`)[0][1], dump.String())
-	for _, sample := range []string{
-		`bot_chats_outcome_total{bot="shop",channel="web",outcome="escalated"} 1`,
-		`bot_handover_wait_seconds_sum{bot="shop",channel="web"} 60`,
-		`bot_handover_unanswered_total{bot="shop",channel="web"} 0`,
-		`bot_topic_handovers_total{bot="shop",channel="web",topic="refund"} 1`,
-		`bot_csat_score_sum{bot="shop",channel="web"} 4`,
-	} {
-		assert.Contains(t, output, sample+"\n")
+	for _, page := range []string{stream.MappingGuide, "README.md"} {
+		t.Run(page, func(t *testing.T) {
+			output := replayMapped(t, firstMappingIn(t, page), dump.String())
+			for _, sample := range []string{
+				`bot_chats_outcome_total{bot="shop",channel="web",outcome="escalated"} 1`,
+				`bot_handover_wait_seconds_sum{bot="shop",channel="web"} 60`,
+				`bot_handover_unanswered_total{bot="shop",channel="web"} 0`,
+				`bot_topic_handovers_total{bot="shop",channel="web",topic="refund"} 1`,
+				`bot_csat_score_sum{bot="shop",channel="web"} 4`,
+			} {
+				assert.Contains(t, output, sample+"\n")
+			}
+		})
+	}
+}
+
+// firstMappingIn returns the first jq program of a page.
+func firstMappingIn(t *testing.T, page string) string {
+	t.Helper()
+	match := regexp.MustCompile(`(?s)<<'END'\n(.*?)END`).FindStringSubmatch(testutil.ReadText(t, "../../../"+page))
+	require.NotNil(t, match, page)
+	return match[1]
+}
+
+func TestREADMEShowsMessagesFromTheGuide(t *testing.T) {
+	messages := regexp.MustCompile(`(?m)^\{"event".*`).FindAllString(testutil.ReadText(t, "../../../README.md"), -1)
+	require.NotEmpty(t, messages)
+	for _, message := range messages {
+		inGuide(t, regexp.QuoteMeta(message))
 	}
 }
 
 func TestREADMEMappingKeepsTheTopicAndEndsTheChat(t *testing.T) {
 	const messages = `{"event": "opened", "session": 1, "ts": 1798704000, "bot": "shop", "channel": "web", "customer": 2}
-{"event": "question", "session": 1, "ts": 1798704010, "intent": "refund"}
-{"event": "answer", "session": 1, "ts": 1798704011}
-{"event": "question", "session": 1, "ts": 1798704020, "intent": "human"}
+{"event": "turn", "session": 1, "ts": 1798704010, "intent": "refund", "answer": {"ts": 1798704011}}
+{"event": "turn", "session": 1, "ts": 1798704020, "intent": "human"}
 {"event": "escalated", "session": 1, "ts": 1798704021}
-{"event": "joined", "session": 1, "ts": 1798704060}
-{"event": "question", "session": 1, "ts": 1798704090, "intent": "thanks"}
-{"event": "solved", "session": 1, "ts": 1798704100}`
-	program := regexp.MustCompile(`(?s)<<'END'\n(.*?)END`).FindStringSubmatch(testutil.ReadText(t, "../../../README.md"))[1]
-	output := replayMapped(t, program, messages)
+{"event": "agent_joined", "chat_id": "1", "at": 1798704060}
+{"event": "turn", "session": 1, "ts": 1798704090, "intent": "thanks"}
+{"event": "solved", "chat_id": "1", "at": 1798704100}`
+	output := replayMapped(t, firstMappingIn(t, "README.md"), messages)
 	assert.Contains(t, output, `bot_topic_handovers_total{bot="shop",channel="web",topic="refund"} 1`+"\n")
 	assert.Contains(t, output, `bot_topic_chats_total{bot="shop",channel="web",outcome="escalated",topic="refund"} 1`+"\n")
 }

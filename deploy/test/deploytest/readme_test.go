@@ -233,14 +233,13 @@ grep '"title": "Bot overview"' ."$(sed -n 's/^ *path: //p' etc/grafana/provision
 func TestREADMECountsOwnJSON(t *testing.T) {
 	t.Parallel()
 	script := readerClone(t) + readerServers(t) + `for stream in ASSISTANT DESK SURVEY; do nats stream add $stream --subjects=$stream --defaults; done
-publish() { nats pub --jetstream $1 '{"session": 1, "event": "'$2'"}'; }
-nats pub --jetstream ASSISTANT '{"event": "opened", "session": 1, "bot": "shop", "channel": "web", "customer": 2}'
-publish ASSISTANT answer
-publish ASSISTANT escalated
-publish DESK joined
-publish DESK solved
-publish SURVEY survey
-publish ASSISTANT question
+publish() { nats pub --jetstream $1 '{"session": 1, '"$2"'}'; }
+publish ASSISTANT '"event": "opened", "bot": "shop", "channel": "web", "customer": 2'
+publish ASSISTANT '"event": "escalated"'
+publish DESK '"event": "agent_joined"'
+publish DESK '"event": "solved"'
+publish SURVEY '"stars": null'
+publish ASSISTANT '"event": "turn", "answer": {}'
 `
 	out := pasted(t, script+readREADMEBlocks(t).countOwnJSON+awaitUserMessage+printStatusPage)
 	assert.Contains(t, withoutTags(out), "Events counted 6 ")
@@ -257,7 +256,7 @@ func TestREADMEFiguresMatchTheReference(t *testing.T) {
 
 	falseAlarms := inREADME(t, `company with (\S+ bots) .*\[(\d+ false alarms in two months)\]`)
 	assert.Contains(t, alerts, "its "+falseAlarms[0])
-	assert.Contains(t, alerts, "company gets "+falseAlarms[1])
+	assert.Regexp(t, "company gets (about )?"+falseAlarms[1], alerts)
 
 	cost := inREADME(t, `\[(\S+ µs of CPU time)\]`)[0]
 	assert.Contains(t, read(t, filepath.Join(deploy, "docs/reference/capacity.md")), "| Count an event | "+cost+" in the exporter")
