@@ -40,11 +40,6 @@ var acceptedSettings = []struct {
 		warning: `min_count is "7.000"; it is read as 7; write 7000`, has: "[7d])) >= 7)"},
 	{name: "alerts without a value", config: "rules:\n  alerts:\n  overrides: [{bot: shop, alerts: {BotCSATLow: {below: 2.25}}}]", has: "or 2.25 * group"},
 
-	{name: "colors in percent", config: "thresholds: {containment: {warning: 61, critical: 0.4}}",
-		warning: "thresholds.containment.warning is 61", file: chatsDashboard, has: `"value": 61`},
-	{name: "colors in reverse", config: "thresholds: {containment: {warning: 0.41, critical: 0.61}}",
-		warning: "thresholds.containment.critical is 0.61", file: chatsDashboard, has: `"value": 0.61`},
-
 	{name: "runbooks with hash routing", config: "rules: {runbook_url: 'https://docs.example.com/#/runbooks'}",
 		has: "https://docs.example.com/#/runbooks/BotSilent.md"},
 	{name: "runbooks in a query", config: "rules: {runbook_url: 'https://git.example.com/?path=/runbooks'}",
@@ -121,6 +116,7 @@ func TestInvalidSettingsFailAndWriteNothing(t *testing.T) {
 		"selector: namespace=bots":                            "namespace=bots",
 		"folder: First\n---\nfolder: Second":                  "line 3 begins another YAML document",
 		"thresholds: {least_count: {a: 1}}":                   "unknown setting",
+		"thresholds: {containment: {warning: 61}}":            "must be between 0 and 1",
 		"rules: {held_above: 1000}":                           "unknown setting",
 		"rules: {runbook_url: 'https://wiki.example.com/{{'}": "expected a valid Prometheus template",
 		"rules: {replica_labels: ['node, zone']}":             `replica_labels[0]: invalid value "node, zone"`,
