@@ -16,6 +16,9 @@
 {{- /* The optional groups are at the end of the file, and bot-totals is the first of them. They get their own object, because
 "kubectl apply" fails for objects larger than 256 KiB. */}}
 {{- $firstOptional := regexFind `(?m)^ +- name: bot-totals\.rules` $spec }}
+{{- if and .optionalRecordingRules (not $firstOptional) }}
+{{- fail "prometheusRule.optionalRecordingRules is true, but prometheusRule.file lacks these rules; set rules.optional_recording_rules to true in dashboards.yml and generate the file again, or set the value to false" }}
+{{- end }}
 {{- $parts := regexSplit `(?m)^ +- name: bot-totals\.rules` $spec 2 }}
 {{- $specBySuffix := dict "" (first $parts) }}
 {{- /* Without the value, a generated file is installed whole, because it has optional rules only if the user asked for them. */}}
