@@ -80,7 +80,7 @@ func TestPrometheus2EvaluatesAllRules(t *testing.T) {
 				}
 			}
 		}
-		require.Len(t, loaded, len(files))
+		require.Len(t, loaded, len(files)+1, "the shipped files and the optional rules")
 		return true
 	})
 	require.Equal(t, 0, p.Stop(syscall.SIGTERM))

@@ -60,7 +60,7 @@ func TestReceiverCountsChatsOncePermitted(t *testing.T) {
 
 	secret := testutil.TempFile(t, "password", password)
 	r := proctest.Listening(proctest.Start(t, exec.Command(proctest.Program(t), "receive", "--nats.url="+broker.ClientURL(), "--nats.user=bot",
-		"--nats.password-file="+secret, "--nats.inbox-prefix=_INBOX_bot", "--web.listen-address="+proctest.Loopback()+":0")))
+		"--nats.password-file="+secret, "--nats.inbox-prefix=_INBOX_bot", "--receive.listen-address="+proctest.Loopback()+":0")))
 	send := func(path, body string) (int, string) {
 		req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, r.URL()+path, strings.NewReader(body))
 		require.NoError(t, err)
