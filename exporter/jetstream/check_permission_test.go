@@ -90,7 +90,7 @@ func TestPermissionsNameTheStreamAndTheInbox(t *testing.T) {
 	t.Parallel()
 	toPublish, toSubscribe := Permissions(API{Prefix: "p"}, "EV", "")
 	require.Equal(t, []string{
-		"p.STREAM.INFO.EV", "p.CONSUMER.CREATE.EV.>", "p.CONSUMER.MSG.NEXT.EV.>", "p.CONSUMER.DELETE.EV.>", "p.STREAM.MSG.GET.EV", "p.DIRECT.GET.EV",
+		"p.STREAM.INFO.EV", "p.CONSUMER.CREATE.EV.>", "p.CONSUMER.MSG.NEXT.EV.>", "p.CONSUMER.DELETE.EV.>", "p.STREAM.MSG.GET.EV",
 	}, toPublish)
 	require.Equal(t, []string{"_INBOX.>"}, toSubscribe)
 	_, toSubscribe = Permissions(API{}, "EV", "mine")

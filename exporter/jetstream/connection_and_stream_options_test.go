@@ -119,7 +119,7 @@ func TestAPISubjectsAndValidation(t *testing.T) {
 			publish, subscribe := Permissions(c.api, "S", "")
 			require.Equal(t, c.request, publish[0])
 			begin := strings.TrimSuffix(c.request, "STREAM.INFO.S")
-			for i, s := range []string{"CONSUMER.CREATE.S.>", "CONSUMER.MSG.NEXT.S.>", "CONSUMER.DELETE.S.>", "STREAM.MSG.GET.S", "DIRECT.GET.S"} {
+			for i, s := range []string{"CONSUMER.CREATE.S.>", "CONSUMER.MSG.NEXT.S.>", "CONSUMER.DELETE.S.>", "STREAM.MSG.GET.S"} {
 				require.Equal(t, begin+s, publish[i+1])
 			}
 			require.Equal(t, []string{"_INBOX.>"}, subscribe)

@@ -224,7 +224,6 @@ func TestAdviseWarnsAboutEachRiskySetting(t *testing.T) {
 		},
 		"allow_msg_schedules": func(c *jetstream.StreamConfig) { c.AllowMsgSchedules = true },
 		"duplicate_window":    func(c *jetstream.StreamConfig) { c.Duplicates = time.Second },
-		"allow_direct":        func(c *jetstream.StreamConfig) { c.AllowDirect = false },
 	} {
 		t.Run(setting, func(t *testing.T) {
 			c := good()
@@ -394,7 +393,6 @@ func TestAdviseAtTheLimitsOfRiskySettings(t *testing.T) {
 		"unlimited size":            {func(c *config) { c.MaxMsgSize = 0 }, 0},
 		"exact size":                {func(c *config) { c.MaxMsgSize = 1000 }, 0},
 		"two replicas":              {func(c *config) { c.Replicas = 2 }, 1},
-		"direct mirror":             {func(c *config) { c.AllowDirect, c.MirrorDirect = false, true }, 0},
 		"republish without batches": {func(c *config) { c.RePublish, c.AllowAtomicPublish = &jetstream.RePublish{}, false }, 0},
 	} {
 		settings := StreamSettings{Replicas: 3, Metadata: map[string]string{"sync_interval": "always"}}.Config()

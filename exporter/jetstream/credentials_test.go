@@ -295,42 +295,38 @@ func TestDocumentedPermissionsSuffice(t *testing.T) {
 		stored += uint64(k)
 	}
 	store(10)
-	deleted := 0
-	for _, user := range []string{"all", "fewest"} {
-		nc, w := connect(user)
-		r := newReader(t, nc)
-		r.readUntil(stored)
-		store(10)
-		r.readUntil(stored)
-		require.NoError(t, s.DeleteConsumer(t.Context(), r.source.pull.consumer))
-		store(10)
-		r.readUntil(stored)
-		n.Restart()
-		waitReachable(t, admin)
-		waitReachable(t, nc)
-		store(10)
-		r.readUntil(stored)
-		_, err := r.source.Check(t.Context(), r.at)
-		require.NoError(t, err)
-		report, err := r.source.inspect(t.Context(), r.at)
-		require.NoError(t, err)
-		require.NotEmpty(t, report.Advice)
-		require.NoError(t, r.source.Close())
-		require.Empty(t, slices.DeleteFunc(w.get().failed, func(err error) bool { return !errors.Is(err, nats.ErrPermissionViolation) }))
-		require.Len(t, r.seqs, int(stored)-deleted)
+	nc, w := connect("all")
+	r := newReader(t, nc)
+	r.readUntil(stored)
+	store(10)
+	r.readUntil(stored)
+	require.NoError(t, s.DeleteConsumer(t.Context(), r.source.pull.consumer))
+	store(10)
+	r.readUntil(stored)
+	n.Restart()
+	waitReachable(t, admin)
+	waitReachable(t, nc)
+	store(10)
+	r.readUntil(stored)
+	_, err := r.source.Check(t.Context(), r.at)
+	require.NoError(t, err)
+	report, err := r.source.inspect(t.Context(), r.at)
+	require.NoError(t, err)
+	require.NotEmpty(t, report.Advice)
+	require.NoError(t, r.source.Close())
+	require.Empty(t, slices.DeleteFunc(w.get().failed, func(err error) bool { return !errors.Is(err, nats.ErrPermissionViolation) }))
+	require.Len(t, r.seqs, int(stored))
 
-		// Delete the last counted message. Only the leader can confirm that it is gone.
-		require.NoError(t, s.DeleteMsg(t.Context(), stored))
-		deleted++
-		store(10)
-		if user == "all" {
-			require.NoError(t, r.open(t.Context()))
-			require.True(t, r.info.LastAppliedMissing)
-		} else {
-			r.source.timing.request = time.Second
-			requireErrorEventually(t, "is allowed to publish to $JS.API.STREAM.MSG.GET.EV", func() error { return r.open(t.Context()) })
-		}
-	}
+	// Delete the last counted message.
+	require.NoError(t, s.DeleteMsg(t.Context(), stored))
+	store(10)
+	require.NoError(t, r.open(t.Context()))
+	require.True(t, r.info.LastAppliedMissing)
+
+	nc, _ = connect("fewest")
+	denied := newSource(t, nc)
+	denied.timing.request = time.Second
+	requireErrorEventually(t, "is allowed to publish to $JS.API.STREAM.MSG.GET.EV", func() error { return errorOf(denied.Open(t.Context(), r.at)) })
 }
 
 func TestPermissionViolationIsReportedInsteadOfTimeout(t *testing.T) {

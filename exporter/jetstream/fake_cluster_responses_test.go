@@ -39,22 +39,16 @@ func fakeMessage(body string) string {
 		fakeStored.Format(time.RFC3339Nano), base64.StdEncoding.EncodeToString([]byte(body)))
 }
 
-func fakeDirect(body string) *nats.Msg {
-	return &nats.Msg{Data: []byte(body), Header: nats.Header{"Nats-Time-Stamp": {fakeStored.Format(time.RFC3339Nano)}}}
-}
-
 // The test uses fake server responses to simulate cluster states that cannot be forced on real
-// servers. Each test case lists successive responses to STREAM.INFO, DIRECT.GET and STREAM.MSG.GET
+// servers. Each test case lists successive responses to STREAM.INFO and STREAM.MSG.GET
 // requests. The last response in a list is repeated. An empty response means that the server does
 // not reply.
 func TestCheckInterpretsClusterResponses(t *testing.T) {
 	t.Parallel()
 	const notFound = `{"error":{"code":404,"err_code":10037,"description":"no message found"}}`
-	missing := &nats.Msg{Header: nats.Header{"Status": {"404"}, "Description": {"Message Not Found"}}}
-	same := []*nats.Msg{fakeDirect("ten")}
+	same := []string{fakeMessage("ten")}
 	for name, c := range map[string]struct {
 		infos   []string
-		direct  []*nats.Msg
 		leader  []string
 		want    error
 		field   string // field of the expected mismatch
@@ -63,28 +57,23 @@ func TestCheckInterpretsClusterResponses(t *testing.T) {
 		slow    bool          // waits for a real timeout
 		request time.Duration // replaces timing.request
 	}{
-		"unchanged":                          {infos: []string{fakeInfo(20)}, direct: same},
-		"new leader lags":                    {slow: true, infos: []string{fakeInfo(8), fakeInfo(9), fakeInfo(10)}, direct: same},
-		"new leader stays behind":            {slow: true, infos: []string{fakeInfo(9)}, field: "last_sequence"},
-		"single replica is behind":           {infos: []string{fakeInfo(9, `"num_replicas":3`, `"num_replicas":1`), fakeInfo(20)}, field: "last_sequence"},
-		"first answer is lost":               {slow: true, request: 20 * time.Second, infos: []string{"", fakeInfo(20)}, direct: same},
-		"no answer":                          {slow: true, request: shortTimeout, infos: []string{""}, wantErr: "failed to get information about stream EV: context deadline exceeded"},
-		"no leader":                          {infos: []string{fakeInfo(20, `"leader":"a",`, "")}, want: ErrNoLeader},
-		"leader is alone":                    {infos: []string{fakeInfo(20, "100000000", "7000000000")}, want: ErrNoLeader},
-		"both followers are offline":         {infos: []string{fakeInfo(20, `"current":true`, `"offline":true`)}, want: ErrNoLeader},
-		"one follower is offline":            {infos: []string{fakeInfo(20, `"name":"b",`, `"name":"b","offline":true,`)}, direct: same},
-		"no such stream":                     {infos: []string{`{"error":{"code":404,"err_code":10059,"description":"stream not found"}}`}, want: stream.ErrNoStream},
-		"other payload":                      {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{fakeDirect("TEN")}, leader: []string{fakeMessage("TEN")}, field: "anchor"},
-		"follower lags":                      {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{fakeMessage("ten")}},
-		"follower lags, other":               {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{fakeMessage("TEN")}, field: "anchor"},
-		"deleted":                            {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{notFound}, gone: true},
-		"dropped by the limits":              {infos: []string{fakeInfo(20, `"first_seq":1`, `"first_seq":11`)}, gone: true},
-		"leader does not answer":             {slow: true, request: shortTimeout, infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, wantErr: "is allowed to publish to"},
-		"leader returns an error":            {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{`{"error":{"code":503,"err_code":10008,"description":"unavailable"}}`}, wantErr: "unavailable"},
-		"leader sends an invalid response":   {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{`{}`}, wantErr: "invalid"},
-		"follower returns an error":          {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{{Header: nats.Header{"Status": {"500"}, "Description": {"oops"}}}}, leader: []string{fakeMessage("ten")}},
-		"follower sends an invalid response": {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{{Data: []byte("ten")}}, leader: []string{fakeMessage("ten")}},
-		"no direct get":                      {infos: []string{fakeInfo(20, `,"allow_direct":true`, "")}, leader: []string{fakeMessage("ten")}},
+		"unchanged":                        {infos: []string{fakeInfo(20)}, leader: same},
+		"new leader lags":                  {slow: true, infos: []string{fakeInfo(8), fakeInfo(9), fakeInfo(10)}, leader: same},
+		"new leader stays behind":          {slow: true, infos: []string{fakeInfo(9)}, field: "last_sequence"},
+		"single replica is behind":         {infos: []string{fakeInfo(9, `"num_replicas":3`, `"num_replicas":1`), fakeInfo(20)}, field: "last_sequence"},
+		"first answer is lost":             {slow: true, request: 20 * time.Second, infos: []string{"", fakeInfo(20)}, leader: same},
+		"no answer":                        {slow: true, request: shortTimeout, infos: []string{""}, wantErr: "failed to get information about stream EV: context deadline exceeded"},
+		"no leader":                        {infos: []string{fakeInfo(20, `"leader":"a",`, "")}, want: ErrNoLeader},
+		"leader is alone":                  {infos: []string{fakeInfo(20, "100000000", "7000000000")}, want: ErrNoLeader},
+		"both followers are offline":       {infos: []string{fakeInfo(20, `"current":true`, `"offline":true`)}, want: ErrNoLeader},
+		"one follower is offline":          {infos: []string{fakeInfo(20, `"name":"b",`, `"name":"b","offline":true,`)}, leader: same},
+		"no such stream":                   {infos: []string{`{"error":{"code":404,"err_code":10059,"description":"stream not found"}}`}, want: stream.ErrNoStream},
+		"other payload":                    {infos: []string{fakeInfo(20)}, leader: []string{fakeMessage("TEN")}, field: "anchor"},
+		"deleted":                          {infos: []string{fakeInfo(20)}, leader: []string{notFound}, gone: true},
+		"dropped by the limits":            {infos: []string{fakeInfo(20, `"first_seq":1`, `"first_seq":11`)}, gone: true},
+		"leader does not answer":           {slow: true, request: shortTimeout, infos: []string{fakeInfo(20)}, wantErr: "is allowed to publish to"},
+		"leader returns an error":          {infos: []string{fakeInfo(20)}, leader: []string{`{"error":{"code":503,"err_code":10008,"description":"unavailable"}}`}, wantErr: "unavailable"},
+		"leader sends an invalid response": {infos: []string{fakeInfo(20)}, leader: []string{`{}`}, wantErr: "invalid"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if c.slow {
@@ -100,7 +89,6 @@ func TestCheckInterpretsClusterResponses(t *testing.T) {
 				leader = append(leader, &nats.Msg{Data: []byte(s)})
 			}
 			respondWith(t, nc, "$JS.API.STREAM.INFO.EV", infos)
-			respondWith(t, nc, "$JS.API.DIRECT.GET.EV", c.direct)
 			respondWith(t, nc, "$JS.API.STREAM.MSG.GET.EV", leader)
 			s := newSource(t, nc)
 			s.timing.outage = 0 // disable retries

@@ -68,23 +68,21 @@ func TestPullRespectsServerBatchLimit(t *testing.T) {
 
 func TestDeletedMessagesAreSkipped(t *testing.T) {
 	t.Parallel()
-	for _, direct := range []bool{true, false} {
-		nc := client(t, natstest.Start(t))
-		s := create(t, nc, func(c *jetstream.StreamConfig) { c.AllowDirect = direct })
-		publish(t, nc, 0, 10)
-		for _, seq := range []uint64{4, 5, 10} {
-			require.NoError(t, s.DeleteMsg(t.Context(), seq))
-		}
-		r := newReader(t, nc)
-		r.readUntil(9)
-		require.Equal(t, []uint64{1, 2, 3, 6, 7, 8, 9}, r.seqs)
-		require.NoError(t, s.SecureDeleteMsg(t.Context(), 9))
-		publish(t, nc, 10, 1)
-		require.NoError(t, r.open(t.Context()))
-		require.True(t, r.info.LastAppliedMissing)
-		r.readUntil(11)
-		require.Equal(t, []uint64{1, 2, 3, 6, 7, 8, 9, 11}, r.seqs)
+	nc := client(t, natstest.Start(t))
+	s := create(t, nc)
+	publish(t, nc, 0, 10)
+	for _, seq := range []uint64{4, 5, 10} {
+		require.NoError(t, s.DeleteMsg(t.Context(), seq))
 	}
+	r := newReader(t, nc)
+	r.readUntil(9)
+	require.Equal(t, []uint64{1, 2, 3, 6, 7, 8, 9}, r.seqs)
+	require.NoError(t, s.SecureDeleteMsg(t.Context(), 9))
+	publish(t, nc, 10, 1)
+	require.NoError(t, r.open(t.Context()))
+	require.True(t, r.info.LastAppliedMissing)
+	r.readUntil(11)
+	require.Equal(t, []uint64{1, 2, 3, 6, 7, 8, 9, 11}, r.seqs)
 }
 
 // When a message expires, the server can write a delete marker. A marker has a sequence number but
@@ -241,10 +239,6 @@ func TestServerHeadersInStoredMessagesAreHarmless(t *testing.T) {
 		_, err := nc.RequestMsg(m, testTimeout)
 		require.NoError(t, err)
 		r.readUntil(uint64(i + 1))
-		require.True(t, r.source.directGetMatches(t.Context(), r.at), "the leader need not be asked")
-		filtered := r.at
-		filtered.Count = 0
-		require.True(t, r.source.directGetMatches(t.Context(), filtered), "the count differs from the sequence number")
 		_, err = r.source.Check(t.Context(), r.at)
 		require.NoError(t, err)
 		require.NoError(t, r.open(t.Context()))

@@ -85,8 +85,7 @@ func (s *Source) LastOn(ctx context.Context, subject string) (*stream.Message, e
 }
 
 // getFromLeader requests a message from the stream's leader with the STREAM.MSG.GET API. If the
-// NATS user may not use that API, the request times out. A missing permission can go unnoticed for
-// long, because the exporter needs this request only in unusual situations.
+// NATS user may not use that API, the request times out.
 func (s *Source) getFromLeader(ctx context.Context, request []byte) (*stream.Message, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.timing.request)
 	defer cancel()

@@ -281,17 +281,11 @@ func Advise(c *jetstream.StreamConfig, maxEvent int) ([]stream.Advice, error) {
 			"disable allow_atomic with nats stream edit %s --no-allow-batch", c.Name)
 	advise(c.Duplicates < DefaultDuplicateWindow, "duplicate_window",
 		"a message that is retried after more than %s is stored twice; set duplicate_window to %s or more", c.Duplicates, DefaultDuplicateWindow)
-	advise(!c.AllowDirect && !c.MirrorDirect, "allow_direct", "the exporter can verify its last counted message only through the stream "+
-		"leader; set allow_direct to true")
 	return out, nil
 }
 
 // Permissions returns the subjects that a NATS user must be allowed to publish and subscribe to in
 // order to read the stream. inboxPrefix is Config.InboxPrefix.
-//
-// Without STREAM.MSG.GET, the exporter cannot recognize its stream after the last counted message
-// was deleted. It also cannot locate where a broker lost its newest messages, or tell that it has
-// caught up when the newest messages are deleted or outside the filter.
 //
 // Note that the permission to create consumers allows reading the whole stream.
 func Permissions(api API, streamName, inboxPrefix string) (publish, subscribe []string) {
@@ -301,6 +295,5 @@ func Permissions(api API, streamName, inboxPrefix string) (publish, subscribe []
 		api.subject("CONSUMER.MSG.NEXT." + streamName + ".>"),
 		api.subject("CONSUMER.DELETE." + streamName + ".>"),
 		api.subject("STREAM.MSG.GET." + streamName),
-		api.subject("DIRECT.GET." + streamName),
 	}, []string{cmp.Or(inboxPrefix, "_INBOX") + ".>"}
 }

@@ -73,7 +73,7 @@ func (s *Source) verify(ctx context.Context, at stream.Position) (*verifiedStrea
 		v.gone = true
 	case at.Time == 0 && (s.opts.isListed || at.Cursor != nil): // a list can start after a message that it has not read
 	default:
-		v.gone, err = s.verifyAnchor(ctx, info, at)
+		v.gone, err = s.verifyAnchor(ctx, at)
 	}
 	return v, err
 }
@@ -168,13 +168,7 @@ func (s *Source) infoWithin(ctx context.Context, timeout time.Duration) (*jetstr
 // A stream restored from an older backup keeps its creation time and soon reaches the same sequence
 // number, so only the message itself reveals the restore. The boolean result is true if the message
 // has been deleted and so cannot be compared.
-func (s *Source) verifyAnchor(ctx context.Context, info *jetstream.StreamInfo, at stream.Position) (gone bool, err error) {
-	// Try a direct get first, but trust it only if it returns the expected message. Any replica or
-	// mirror can answer a direct get, even if it lags or holds an earlier stream. For any other
-	// result, ask the leader.
-	if info.Config.AllowDirect && s.directGetMatches(ctx, at) {
-		return false, nil
-	}
+func (s *Source) verifyAnchor(ctx context.Context, at stream.Position) (gone bool, err error) {
 	have, err := s.getFromLeader(ctx, fmt.Appendf(nil, `{"seq":%d}`, at.Seq))
 	switch {
 	case errors.Is(err, jetstream.ErrMsgNotFound):
@@ -185,25 +179,6 @@ func (s *Source) verifyAnchor(ctx context.Context, info *jetstream.StreamInfo, a
 		return false, &stream.Mismatch{Field: "anchor", Want: identity(at.Applied), Have: identity(stream.NewApplied(have, 0))}
 	}
 	return false, nil
-}
-
-// directGetMatches reports whether the last applied message is unchanged in the stream. It uses the
-// JetStream direct get API, which any replica may answer. It returns false if the request fails.
-func (s *Source) directGetMatches(ctx context.Context, at stream.Position) bool {
-	ctx, cancel := context.WithTimeout(ctx, s.timing.request)
-	defer cancel()
-	m, err := s.nc.RequestWithContext(ctx, s.opts.API.subject("DIRECT.GET."+s.opts.Stream), fmt.Appendf(nil, `{"seq":%d}`, at.Seq))
-	if err != nil {
-		return false
-	}
-	// Use the last timestamp header, which this server added. A republished message also carries
-	// the header of its first stream.
-	times := m.Header["Nats-Time-Stamp"]
-	if len(times) == 0 {
-		return false
-	}
-	t, err := time.Parse(time.RFC3339Nano, times[len(times)-1])
-	return err == nil && at.Is(&stream.Message{Time: t.UnixNano(), Data: m.Data})
 }
 
 func mismatchCreated(want, have time.Time) *stream.Mismatch {

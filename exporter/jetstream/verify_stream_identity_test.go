@@ -36,16 +36,6 @@ func TestMismatchShowsTheExpectedAndTheActualValue(t *testing.T) {
 	}
 }
 
-func TestFailedDirectGetDoesNotConfirmTheAnchor(t *testing.T) {
-	t.Parallel()
-	s := newSource(t, fakeAPI(t, map[string][]string{"STREAM.INFO.EV": {fakeInfo(20)}, "STREAM.MSG.GET.EV": {fakeMessage("other")}}))
-	at := after(1)
-	at.Created = fakeCreated
-	var mismatch *stream.Mismatch
-	require.ErrorAs(t, errorOf(s.Check(t.Context(), at)), &mismatch)
-	require.Equal(t, "anchor", mismatch.Field)
-}
-
 func TestReplicatedStreamGetsTimeToCatchUp(t *testing.T) {
 	t.Parallel()
 	behind := fakeInfo(9, `"num_replicas":3`, `"num_replicas":2`)
@@ -63,7 +53,7 @@ func TestFailedLeaderRequestNamesTheStream(t *testing.T) {
 	s := newSource(t, fakeAPI(t, map[string][]string{"STREAM.INFO.EV": {fakeInfo(20)}, "STREAM.MSG.GET.EV": {"{", "{", ""}}))
 	_, _, err := s.Peek(t.Context(), after(7))
 	require.EqualError(t, err, "failed to read the message after sequence 7 in stream EV: unexpected end of JSON input")
-	require.EqualError(t, errorOf(s.verifyAnchor(t.Context(), &jetstream.StreamInfo{}, after(7))),
+	require.EqualError(t, errorOf(s.verifyAnchor(t.Context(), after(7))),
 		"failed to verify message 7 of stream EV against the checkpoint: unexpected end of JSON input")
 	s.timing.request = time.Millisecond
 	require.EqualError(t, errorOf(s.LastOn(t.Context(), subject)),
