@@ -84,9 +84,9 @@ func newAgents(d deps) *Module {
 			}
 		},
 		Signals: []Signal{
-			signal("AI agent runs", All(AgentViews)),
-			signal("results of AI agent runs", All(AgentOutcomes)),
-			signal("ratings of AI agents", All(AgentFeedback)),
+			signal("AI agent runs", All(AgentViews)).from(event.AgentTriggered),
+			signal("results of AI agent runs", All(AgentOutcomes)).from(event.AgentFinished),
+			signal("ratings of AI agents", All(AgentFeedback)).from(event.FeedbackGiven),
 		},
 		KPIs:       []KPI{Views, ThumbsUp, ThumbsDown, GoalsReached, ViewsByAgent, LikesByAgent, DislikesByAgent},
 		Breakdowns: []Breakdown{agentTable},

@@ -43,7 +43,7 @@ func newClicks(d deps) *Module {
 				clicks.Inc(f.Pair, f.Clock, f.Element.String(), f.Title, f.Target.String(), sanitizeDestination(f.Destination))
 			}
 		},
-		Signals:    []Signal{signal("clicks", All(Clicks))},
+		Signals:    []Signal{signal("clicks", All(Clicks)).from(event.ElementClicked)},
 		KPIs:       []KPI{AllClicks, ClicksByElement},
 		Breakdowns: []Breakdown{clickTable},
 		Headlines:  []KPI{AllClicks, AllClicks.groupBy("Clicks by title", ClickTitle)},

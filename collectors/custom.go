@@ -34,7 +34,7 @@ func newCustom(d deps) *Module {
 				events.Inc(f.Pair, f.Clock, f.Key)
 			}
 		},
-		Signals:   []Signal{signal("custom events", All(CustomEvents))},
+		Signals:   []Signal{signal("custom events", All(CustomEvents)).from(event.Custom)},
 		KPIs:      []KPI{AllCustomEvents, EventsByKey},
 		Releases:  All(CustomEvents).Is(CustomKey.Name, ReleaseEvent),
 		Headlines: []KPI{AllCustomEvents, EventsByKey},

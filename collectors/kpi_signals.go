@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
@@ -11,9 +12,11 @@ import (
 // that depend on a missing signal stay at 0, which does not mean that nothing happened. Each module
 // declares its signals in [Module.Signals].
 type Signal struct {
-	Name     string // a plural noun that completes the sentence "The input has no ..."
-	Evidence Count  // positive if the input has the signal
-	Reveals  Aspect // what the signal tells about a chat's success or cost; 0 for most signals
+	Name     string       // a plural noun that completes the sentence "The input has no ..."
+	Evidence Count        // positive if the input has the signal
+	Reveals  Aspect       // what the signal tells about a chat's success or cost; 0 for most signals
+	Kinds    []event.Kind // the events that supply the signal, if they are all that it needs
+	Reason   string       // why the signal is missing, as a clause; empty if the input simply lacks it
 	// HasDefault is set if an event always has a value for the signal, even if it is only a default.
 	// Such a signal can be missing only from input that was not written as events, such as a chat log.
 	HasDefault bool
@@ -143,6 +146,8 @@ func labelSignal(name string, d *metric.Def, label string, defaultValue any) Sig
 
 func (s Signal) reveals(a Aspect) Signal { s.Reveals = a; return s }
 
+func (s Signal) from(kinds ...event.Kind) Signal { s.Kinds = kinds; return s }
+
 func (s Signal) shownBy(evidence Count) Signal { s.Evidence = evidence; return s }
 
 func (s Signal) hasDefault() Signal { s.HasDefault = true; return s }
@@ -158,6 +163,13 @@ func (k KPI) Needs(s *Signal) bool {
 		slices.ContainsFunc(k.Numerator.And(k.Denominator).Series, func(read Series) bool {
 			return slices.ContainsFunc(s.series, read.within)
 		})
+}
+
+// HoldsForSample reports whether the KPI is an average or a share of the signal's own events, so that some of them are enough. That
+// does not hold for handovers, because a request without its reply counts as missed.
+func (k KPI) HoldsForSample(s *Signal) bool {
+	isHandover := s.Reveals == AspectHandover || slices.Contains(s.Kinds, event.HandoverAccepted)
+	return !isHandover && KPI{Numerator: k.Numerator}.Needs(s) && KPI{Numerator: k.Denominator}.Needs(s)
 }
 
 // within reports whether s selects from the same metric as o and has all of the filters of o, including its bucket.

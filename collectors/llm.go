@@ -166,7 +166,8 @@ func newLLM(d deps) *Module {
 				unpriced.Inc(f.Pair, f.Clock, labels[0], labels[1])
 			}
 		},
-		Signals:    []Signal{signal("LLM calls", All(LLMCalls), LLMDuration, LLMCost, LLMUnpricedCalls).reveals(AspectCost)},
+		Signals: []Signal{signal("LLM calls", All(LLMCalls), LLMDuration, LLMCost, LLMUnpricedCalls).from(event.LLMCalled).
+			reveals(AspectCost)},
 		KPIs:       []KPI{AllLLMCalls, FailedLLMCalls, MeanLLMCallDuration, Cost, UnpricedCalls},
 		Baselines:  []*Baseline{LLMErrorBaseline, LLMCallsBaseline},
 		Breakdowns: []Breakdown{modelTable},

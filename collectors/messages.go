@@ -87,7 +87,7 @@ func newMessages(d deps) *Module {
 			}
 		},
 		Signals: []Signal{
-			signal("messages from human agents", HumanAgentMessageCount.Numerator).reveals(AspectHandover).inferred(),
+			signal("messages from human agents", HumanAgentMessageCount.Numerator).from(event.MessageOperator).reveals(AspectHandover).inferred(),
 			labelSignal("input types", MessageInputs, "input", event.InputText).inferred(),
 			userIDs(UserMessages),
 		},

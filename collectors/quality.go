@@ -102,8 +102,8 @@ func newQuality(d deps) *Module {
 			}
 		},
 		Signals: []Signal{
-			signal("guardrail checks", All(GuardrailChecks)),
-			signal("evaluations", All(Evaluations), EvaluationScore),
+			signal("guardrail checks", All(GuardrailChecks)).from(event.GuardrailChecked),
+			signal("evaluations", All(Evaluations), EvaluationScore).from(event.EvaluationGiven),
 		},
 		KPIs:      []KPI{Checks, FlaggedChecks, BlockedChecks, AllEvaluations, AverageEvaluationScore, ScoreByEvaluator},
 		Baselines: []*Baseline{EvaluationBaseline},

@@ -165,8 +165,8 @@ func newSatisfaction(d deps) *Module {
 			changes.Inc(f.Pair, score(f.PreviousCSAT), score(f.CSAT))
 		},
 		Signals: []Signal{
-			signal("CSAT ratings", All(CSATScore), CSATVotes, CSATPoints).reveals(AspectRating).inColumn("csat"),
-			signal("CSAT survey offers", All(CSATOffered)),
+			signal("CSAT ratings", All(CSATScore), CSATVotes, CSATPoints).from(event.CSATSubmitted).reveals(AspectRating).inColumn("csat"),
+			signal("CSAT survey offers", All(CSATOffered)).from(event.CSATOffered),
 		},
 		KPIs:       []KPI{AverageCSAT, Votes, SatisfiedUsers, ResponseRate},
 		Baselines:  []*Baseline{CSATBaseline, RatingsBaseline},

@@ -124,7 +124,7 @@ func newSegments(d deps) *Module {
 		// Segments themselves are not a signal, because reports would then list them as missing data.
 		Signals: []Signal{
 			signal("escalated chats with a segment", All(SegmentChats).Is("outcome", session.Escalated)).inferred(),
-			signal("CSAT ratings with a segment", All(SegmentCSATVotes), SegmentCSATPoints).inferred(),
+			signal("CSAT ratings with a segment", All(SegmentCSATVotes), SegmentCSATPoints).from(event.CSATSubmitted).inferred(),
 			chatOutcomes(segmentContainment.Numerator.And(segmentAbandonment.Numerator)),
 			containedOutcomes(segmentContainment.Numerator),
 		},

@@ -74,7 +74,7 @@ func newTools(d deps) *Module {
 				duration.ObserveNanos(f.Pair, f.Clock, int64(f.Duration), f.Tool)
 			}
 		},
-		Signals:    []Signal{signal("tool calls", All(ToolCalls), ToolDuration)},
+		Signals:    []Signal{signal("tool calls", All(ToolCalls), ToolDuration).from(event.ToolCalled)},
 		KPIs:       []KPI{ToolCallCount, ToolErrorRate},
 		Baselines:  []*Baseline{ToolErrorBaseline},
 		Breakdowns: []Breakdown{toolTable},

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"html"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -57,6 +58,36 @@ func TestYoungStreamLimitsTheHistoryAndIsNamedEverywhere(t *testing.T) {
 	}
 }
 
+func TestYoungStreamOfSurveysMakesOnlyItsOwnKPIsUnknown(t *testing.T) {
+	testutil.Slow(t)
+	h := newSupportHistory(21, 40)
+	h.remove(func(m embedded.Message) bool { return streamOf(m) == "SURVEY" && h.end.Sub(m.Stored) > 5*oneDay })
+	list := startTeamNATS(t).withList(h).readers(threeStreams)
+	control := startTeamNATS(t).withCombined(controlStream, h).readers(controlStream).serve()
+	d := list.serve()
+	assert.Equal(t, counterLines(control.kpis()), counterLines(d.kpis()))
+	assert.NotContains(t, d.Err.String(), "limits the history")
+	require.Zero(t, d.Stop(syscall.SIGTERM))
+
+	for name, flags := range map[string][]string{"stream": list.flags("report"), "history": {"report", list.storage, list.url}} {
+		t.Run(name, func(t *testing.T) {
+			report := func(from, to int, format string) string {
+				return runOnDesk(t, append(slices.Clip(flags), "--format="+format, "--from="+h.date(from), "--to="+h.date(to)))
+			}
+			uncovered := report(18, 12, "csv")
+			assert.Contains(t, uncovered, "\nChats,Chats,count,280,")
+			assert.Contains(t, uncovered, ",Total number of votes,count,,")
+			assert.Contains(t, report(18, 12, "table"), "Stream SURVEY was not counted before")
+
+			partlyCovered := report(8, 2, "csv")
+			assert.Contains(t, partlyCovered, ",Total number of votes,count,,")
+			assert.Regexp(t, `,CSAT score,[^,]*,\d`, partlyCovered, "an average needs only some of the ratings")
+
+			assert.Regexp(t, `,Total number of votes,count,[1-9]`, report(2, 2, "csv"))
+		})
+	}
+}
+
 func TestQuietStreamWithMaxAgeDoesNotShortenTheHistory(t *testing.T) {
 	testutil.Slow(t)
 	h := newSupportHistory(21, 40)
@@ -104,7 +135,10 @@ func TestAddingAYoungStreamLaterKeepsTheLongerHistory(t *testing.T) {
 	d.Until("the help desk's new message is counted", func() bool { return d.value("bot_handover_wait_seconds_count") == 1 })
 	after := d.page(oldWeek)
 	assert.Contains(t, after, chatsOfAWeek)
-	assert.Contains(t, after, "Stream DESK was added to the list after")
+	assert.Contains(t, after, "Stream DESK was not counted before")
+	assert.Contains(t, after, "\nHandover,Unanswered,ratio,,", "the handovers of that week were not missed")
+	chats := runOnDesk(t, []string{"chats", "--from=" + h.date(18), "--to=" + h.date(12), list.storage, list.url})
+	assert.GreaterOrEqual(t, strings.Count(chats, ",shop,"), 280, "the commands read what the exporter has counted")
 	assert.NotContains(t, d.Err.String(), "limits the history")
 }
 

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -74,7 +75,9 @@ func (e *Engine) applyMessage(m *stream.Message, decoded *decodedMessage) {
 	if !counted && !e.gate.isReplay(m) {
 		e.gate.countedNothing(e.position, m.Seq)
 	}
+	cursor := cmp.Or(m.Cursor, e.position.Cursor) // the rest of a list remembers the removed streams
 	e.position.Applied = decoded.applied
+	e.position.Cursor = cursor
 	e.position.Count = e.applied.count + 1
 	e.applied.add(e.position.Applied)
 	if m.Seq <= e.gate.scrapedSeq { // The replay reveals the stream time of the last scrape before the restart.

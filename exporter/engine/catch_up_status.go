@@ -62,6 +62,9 @@ type Status struct {
 	shortfallLogged bool      // whether the engine has warned that the stream lacks messages that were scraped
 }
 
+// IsReading reports whether the stream is open. Otherwise, Pending is unknown.
+func (s Status) IsReading() bool { return s.Phase == PhaseCatchingUp || s.Phase == PhaseLive }
+
 // SavingSettings reports whether the engine has applied all messages, and will be live as soon as it has written
 // its changed settings to a checkpoint.
 func (s Status) SavingSettings() bool {

@@ -2,11 +2,11 @@ package engine
 
 import (
 	"log/slog"
-	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // adoptCursor stores a list's new cursor in the position. The caller must hold e.mu.
@@ -23,9 +23,10 @@ func (e *Engine) listOpened(c *stream.Cursor) {
 		return
 	}
 	if e.position.Cursor == nil {
-		for _, text := range c.HistoryWarnings(time.Time{}, e.cfg.KPIs.Session.Location) {
-			e.log.Warn("one stream limits the history", "stream", c.Limit.Stream, "details", text)
-		}
+		c.LogHistoryWarnings(e.log, timetext.TimeRange{}, e.cfg.KPIs.Session.Location)
+	}
+	if c.GapUntil > e.set.Clock() {
+		e.recorder.Interrupt()
 	}
 	e.adoptCursor(c)
 	e.recorder.SkipUntil(c.GapUntil)
@@ -33,30 +34,28 @@ func (e *Engine) listOpened(c *stream.Cursor) {
 
 // reconcileList is reconcile for a list of streams, where only the source can find the position at which to resume.
 func (e *Engine) reconcileList(m *stream.Mismatch) error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
 	resume := m.Resume
 	switch policy := e.cfg.OnMismatch; {
+	case e.total(collectors.Events) == 0: // as with a new mapping, the history is worth more than the rejections
+		e.recount()
+		e.switchSettings(e.cfg)
+		return nil
 	case m.Field == stream.FieldStreams:
 	case policy == config.Halt:
 		return m
 	case resume == nil && m.Field == "last_sequence": // a stream has lost messages between the checkpoint and the last scrape
-		at := e.Position()
-		resume = &at
+		resume = new(e.position)
 	case resume == nil || m.IsUnrelated && policy != config.Rebase:
 		return unrelatedStreamError{m}
 	}
-	e.mu.Lock()
-	defer e.mu.Unlock()
 	if m.Field == stream.FieldStreams {
 		e.log.Info("switching to other streams; an added stream counts only from the last counted message on", "from", m.Want, "to", m.Have)
 	} else {
 		e.log.Warn("stream was re-created or has lost messages; resuming with its first uncounted message", "stream", m.Stream,
 			"field", m.Field, "have", m.Have, "want", m.Want)
 		e.recorder.Interrupt()
-	}
-	if e.total(collectors.Events) == 0 { // as with a new mapping, the history is worth more than the rejections
-		e.recount()
-		e.switchSettings(e.cfg)
-		return nil
 	}
 	e.lost += rolledBack(e.position.Cursor, resume.Cursor)
 	e.resumeAt(*resume)

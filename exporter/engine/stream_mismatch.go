@@ -49,22 +49,21 @@ func (e *Engine) reconcile(ctx context.Context, m *stream.Mismatch) error {
 	case e.set.Clock() == 0:
 		e.startOver(m)
 		return nil
-	case m.Resume != nil || e.position.IsMerged():
+	case m.Resume != nil || m.IsUnrelated || e.position.IsMerged():
 		return e.reconcileList(m)
+	case m.Field == "created":
+		return e.adoptRestoredStream(ctx, m)
 	case e.cfg.OnMismatch == config.Halt:
 		return m
 	case m.MatchesNothing && e.keepsMapping(): // a forgotten mapping has changed the default subjects
 		return m
-	case m.Field == "created":
-		return e.adoptRestoredStream(ctx, m)
 	case m.Field == "last_sequence", m.Field == "anchor":
 		return e.resumeAfterLostTail(ctx, m)
 	}
 	return unrelatedStreamError{m}
 }
 
-// adoptRestoredStream continues with a stream that was recreated with the same messages, as happens
-// when a backup is restored.
+// adoptRestoredStream continues with a stream that has another creation time but the same messages.
 //
 // It returns an unrelatedStreamError if the messages differ, or if the newest messages are missing.
 // In the second case the restore may still be in progress, so the messages must not be treated as
@@ -75,14 +74,14 @@ func (e *Engine) adoptRestoredStream(ctx context.Context, m *stream.Mismatch) er
 	applied := e.applied.list()
 	lastEvent := e.applied.lastEvent
 	e.mu.Unlock()
-	d := divergenceSearch{source: e.source, at: at, applied: applied}
+	isCounted, info, err := stream.IsCounted(ctx, e.source, at, at.Time)
+	d := divergenceSearch{source: e.source, at: at, applied: applied, info: info}
 	d.at.Created = time.Time{}
 	scraped := e.gate.watermarkIn(at).Seq
-	_, v, err := d.compareNewest(ctx)
-	complete := v == same && d.info.Last >= max(at.Seq, scraped)
+	complete := isCounted && info.Last >= scraped
 	endsWithTicks := lastEvent.Count < at.Count && scraped <= at.Seq
 	lacksOnlyTicks := false
-	if err == nil && v == different && endsWithTicks {
+	if err == nil && !isCounted && endsWithTicks {
 		lacksOnlyTicks, err = d.reaches(ctx, lastEvent)
 	}
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/input/inputfile"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/util/console"
@@ -55,6 +56,7 @@ func (in *Events) Connect(ctx context.Context) (source jetstream.Reader, disconn
 	options := in.Stream
 	options.Failed = &jetstream.LastError{}
 	options.Logger = in.Log
+	options.KindsOf = mapping.NewDecoder(in.Config.Mapping, in.Config.Events).KindsOf
 	connection := in.NATS
 	connection.Observer.Failed = options.Failed.Set
 	nc, err := jetstream.Connect(ctx, connection)

@@ -41,12 +41,12 @@ func (o *ReadOptions) end(read ReadResult) time.Time {
 	return cmp.Or(o.Extent.Now, read.Until)
 }
 
-// neededSince returns the start of the time that the caller analyzes, or the zero time if that is the whole stream.
-func (o *ReadOptions) neededSince() time.Time {
-	if len(o.Ranges) > 0 {
-		return o.Ranges[0].From
+// needed returns the time that the caller analyzes. A zero time stands for the start or the end of the stream.
+func (o *ReadOptions) needed() timetext.TimeRange {
+	if n := len(o.Ranges); n > 0 {
+		return timetext.TimeRange{From: o.Ranges[0].From, To: o.Ranges[n-1].To}
 	}
-	return o.Scope.From
+	return timetext.TimeRange{From: o.Scope.From, To: o.Scope.To}
 }
 
 // ReadResult describes the events of one read.
@@ -59,7 +59,7 @@ type ReadResult struct {
 	Warnings   []string
 	Traces     []tracesummary.Report // nil for a file
 	rejections count.DatedRejections
-	list       *stream.Cursor // where a list of streams begins
+	list       *stream.Cursor // the times that a list of streams covers
 }
 
 // Read applies the events of the file or the stream to the collector set, and warns if any
@@ -123,11 +123,8 @@ func (in *Events) readStream(ctx context.Context, set *collectors.Set, o ReadOpt
 	read := ReadResult{Until: counted.Opened, Expired: counted.Expired, StreamSize: max(all.Load(), o.Extent.Messages)}
 	read.Traces = counted.Traces
 	read.rejections = counted.Dated
-	read.list = counted.Start
-	for _, text := range counted.Start.HistoryWarnings(o.neededSince(), in.Config.KPIs.Session.Location) {
-		in.Log.Warn("one stream limits the history", "stream", counted.Start.Limit.Stream, "details", text,
-			"advice", "to analyze the earlier time, leave that stream out of --nats.stream")
-	}
+	read.list = counted.List
+	counted.List.LogHistoryWarnings(in.Log, o.needed(), in.Config.KPIs.Session.Location)
 	advice := adviseMapping(in.Config.Mapping == nil && in.Config.Partition.Count == 0)
 	isEmpty := in.CheckCommand != "" && sumCounter(set, collectors.Events) == 0 // The exporter has its own warnings.
 	subjects := strings.Join(in.Stream.Subjects, ",")

@@ -27,7 +27,7 @@ func (s *Source) createConsumer(ctx context.Context, verified *verifiedStream, a
 		DeliverPolicy: jetstream.DeliverByStartSequencePolicy, OptStartSeq: at.Seq + 1, FilterSubjects: verified.consumerFilter,
 	}, name, verified)
 	p := &puller{
-		nc: s.nc, timing: s.timing, stream: s.opts.Stream, consumer: name, api: s.opts.API, filter: verified.filter,
+		nc: s.nc, timing: s.timing, stream: s.opts.Stream, consumer: name, api: s.opts.API, filter: verified.filter, isListed: s.opts.isListed,
 		inbox:   s.nc.NewInbox(),
 		ch:      make(chan *nats.Msg, channelSize),
 		lastSeq: at.Seq,

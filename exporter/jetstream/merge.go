@@ -31,6 +31,7 @@ type merger struct {
 	waitingFor    stream.Advice
 	progress      atomic.Pointer[progress]
 	bounds        *bounds // nil until the streams have been measured
+	correctedAt   int64   // the earliest stored time after the servers' clock was set back; see input.early
 	cuts, cutsDue []cut   // sorted by time; cutsDue has those that follow the position
 }
 
@@ -46,6 +47,9 @@ func newMerger(s *Source) (*merger, error) {
 		m.opts.Subjects = m.opts.Kept.Subjects
 	}
 	m.opts.Subjects = canonical(m.opts.Subjects)
+	if m.opts.KindsOf == nil {
+		m.opts.KindsOf = func(*stream.Message) stream.Kinds { return chatKinds }
+	}
 	names := stream.SplitList(s.opts.Stream)
 	m.opts.Stream = strings.Join(names, ",")
 	consumers := make([]string, len(names))
@@ -54,7 +58,7 @@ func newMerger(s *Source) (*merger, error) {
 		in := &input{}
 		o := Options{
 			API: m.opts.API, Stream: name, Subjects: m.opts.Subjects, MappingIsConfigured: true, isListed: true, StaleConsumer: consumers[i],
-			Logger: m.opts.Logger, Failed: m.opts.Failed, Report: func(r Report) { in.inspection = r },
+			Logger: m.opts.Logger, Failed: m.opts.Failed, KindsOf: m.opts.KindsOf, Report: func(r Report) { in.inspection = r },
 		}
 		if save := m.opts.OnCreateConsumer; save != nil {
 			o.OnCreateConsumer = func(consumer string) {

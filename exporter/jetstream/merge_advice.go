@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/nats-io/nats.go"
+
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -26,7 +28,7 @@ func (m *merger) report(ctx context.Context, err error) {
 	}
 	var failure *streamError
 	switch {
-	case errors.Is(err, ErrNotConnected):
+	case errors.Is(err, ErrNotConnected), errors.Is(err, nats.ErrNoResponders): // no single stream is to blame
 		m.waitingFor = stream.Advice{}
 	case !m.inputs[0].nc.IsConnected(): // An unreachable stream makes the client try another server, so keep the advice.
 	case errors.As(err, &failure):

@@ -7,69 +7,104 @@ import (
 	"slices"
 	"time"
 
+	"github.com/nats-io/nats.go/jetstream"
+
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // verify completes a position with its cursor, and surveys each stream from there.
 //
-// One rule covers every change: a stream that was added, re-created or rolled back continues with its first message that is newer than
-// the counted messages. The caller must agree to that, so verify returns the new position in a *stream.Mismatch.
+// A stream that was added, re-created or rolled back continues with its first message that is newer than the counted messages. The
+// caller must agree to that, so verify returns the new position in a *stream.Mismatch.
 func (m *merger) verify(ctx context.Context, at stream.Position) (stream.Position, error) {
 	at, err := m.locate(ctx, at)
 	if err != nil {
 		return at, err
 	}
-	known := at.Cursor
 	var mismatch *stream.Mismatch
-	if !at.IsMerged() {
-		known = &stream.Cursor{First: 1, Parts: []stream.Part{{Stream: at.Stream, Created: at.Created, Seq: at.Seq, Time: at.Time}}}
-	}
 	if !at.IsMerged() || at.Stream != m.opts.Stream {
 		mismatch = &stream.Mismatch{Field: stream.FieldStreams, Want: at.Stream, Have: m.opts.Stream}
 	}
 	newest := newestCounted(at)
-	hasNewFilter := m.hasOldFilter && slices.Equal(at.Subjects, m.opts.Subjects)
-	cursor := &stream.Cursor{First: known.First, Limit: known.Limit, GapUntil: known.GapUntil, IdleUntil: known.IdleUntil}
-	// If all streams are new, they replace a stream that combined them, so nothing was counted without them.
-	keepsAStream := slices.ContainsFunc(m.inputs, func(in *input) bool { return findPart(known, in.opts.Stream) != nil })
-	for _, in := range m.inputs {
+	known := cursorOf(at)
+	cursor := changeList(known, stream.SplitList(m.opts.Stream), newest)
+	keepsAStream := false
+	for i, in := range m.inputs {
 		in.subjects = at.Subjects
 		in.readUntil = max(in.readUntil, newest, known.IdleUntil)
-		was := findPart(known, in.opts.Stream)
-		if was == nil || hasNewFilter && was.Newest() < newest { // The old filter has excluded the messages in between.
-			err = in.surveyAfter(ctx, newest)
-		} else {
-			err = in.surveyFrom(ctx, *was)
-		}
-		var change *stream.Mismatch
-		if errors.As(err, &change) {
-			err = in.rejoin(ctx, change)
-			cursor.GapUntil = max(cursor.GapUntil, in.latest.Load().completeSince(in.mark))
-			if mismatch == nil || !mismatch.IsUnrelated {
-				mismatch = change
-			}
-		}
+		was := known.Find(in.opts.Stream)
+		change, err := m.findPlace(ctx, in, at, was)
 		if err != nil {
 			return at, in.blame(err)
 		}
-		part := in.received
-		if was != nil {
-			part.Added = was.Added
-		} else if keepsAStream {
-			part.Added = newest
+		if change != nil && (mismatch == nil || !mismatch.IsUnrelated) {
+			mismatch = change
 		}
-		cursor.Parts = append(cursor.Parts, part)
+		isReplaced := change != nil && change.Field == "created"
+		isProven := was != nil && (was.Seq > 0 || was.Created.Equal(in.received.Created)) // any stream continues one that was empty
+		keepsAStream = keepsAStream || isProven && !isReplaced
+		in.kinds |= cursor.Parts[i].Kinds
+		cursor.Parts[i] = in.received
+		cursor.Parts[i].Kinds = in.kinds
+		if isReplaced || in.isOvertaken() {
+			in.noteLoss(cursor, max(newest, known.IdleUntil))
+		}
 	}
-	if mismatch != nil || hasNewFilter {
-		at.Cursor = cursor
+	resume := at
+	resume.Stream = m.opts.Stream
+	resume.Created = stream.MergedCreated
+	resume.Cursor = cursor
+	switch {
+	case mismatch == nil:
+		return resume, nil
+	case !keepsAStream:
+		return at, m.replaceAll(ctx, at, &resume)
 	}
-	if mismatch == nil {
-		return at, nil
-	}
-	at.Stream = m.opts.Stream
-	at.Created = stream.MergedCreated
-	mismatch.Resume = &at
+	mismatch.Resume = &resume
 	return at, mismatch
+}
+
+// cursorOf returns the cursor of a position, even if the position is in a single stream.
+func cursorOf(at stream.Position) *stream.Cursor {
+	if at.IsMerged() {
+		return at.Cursor
+	}
+	c := &stream.Cursor{First: 1, Parts: []stream.Part{{Stream: at.Stream, Created: at.Created, Seq: at.Seq, Time: at.Time}}}
+	if at.Cursor != nil { // the stream is the rest of a list
+		c.Parts[0].Kinds = at.Cursor.Parts[0].Kinds
+		c.Removed = at.Cursor.Removed
+		c.Gaps = at.Cursor.Gaps
+	}
+	return c
+}
+
+// changeList returns a cursor for the named streams, and records which streams join or leave the list at the given time.
+func changeList(known *stream.Cursor, names []string, now int64) *stream.Cursor {
+	c := &stream.Cursor{First: known.First, Limit: known.Limit, GapUntil: known.GapUntil, IdleUntil: known.IdleUntil}
+	for _, g := range known.Gaps {
+		if g.Until == stream.Ongoing && slices.Contains(names, g.Stream) {
+			g.Until = now
+		}
+		c.Gaps = append(c.Gaps, g)
+	}
+	for _, name := range names {
+		part := known.Find(name)
+		if part == nil {
+			part = &stream.Part{Stream: name}
+			c.Gaps = append(c.Gaps, stream.Gap{Stream: name, Until: now})
+		}
+		c.Parts = append(c.Parts, *part)
+	}
+	for i, part := range slices.Concat(known.Parts, known.Removed) {
+		if slices.Contains(names, part.Stream) {
+			continue
+		}
+		c.Removed = append(c.Removed, part)
+		if i < len(known.Parts) {
+			c.Gaps = append(c.Gaps, stream.Gap{Stream: part.Stream, From: now, Until: stream.Ongoing})
+		}
+	}
+	return c
 }
 
 // newestCounted returns the time, in Unix nanoseconds, after which no message of any stream has been counted.
@@ -83,12 +118,39 @@ func newestCounted(at stream.Position) int64 {
 	return newest
 }
 
-func findPart(c *stream.Cursor, name string) *stream.Part {
-	i := slices.IndexFunc(c.Parts, func(p stream.Part) bool { return p.Stream == name })
-	if i < 0 {
-		return nil
+// findPlace surveys a stream from where counting continues. The argument was is nil if the stream has never been counted. The returned
+// mismatch says how the stream has changed since, if at all.
+func (m *merger) findPlace(ctx context.Context, in *input, at stream.Position, was *stream.Part) (*stream.Mismatch, error) {
+	newest := newestCounted(at)
+	if was == nil || m.skipsExcluded(at, was) {
+		return nil, in.surveyAfter(ctx, newest)
 	}
-	return &c.Parts[i]
+	var change *stream.Mismatch
+	if err := in.surveyFrom(ctx, *was); !errors.As(err, &change) {
+		return nil, err
+	}
+	if change.Field == "created" {
+		isCounted, info, err := stream.IsCounted(ctx, in.Source, was.Position(in.subjects), newest)
+		if err != nil {
+			return nil, err
+		}
+		if isCounted {
+			in.received.Created = info.Created
+			return nil, in.survey(ctx)
+		}
+	}
+	return change, in.rejoin(ctx, change)
+}
+
+// skipsExcluded reports whether a new filter has just taken effect, and the old filter has excluded the stream's latest messages. The
+// messages that a stream has stored while it was not in the list are not skipped.
+func (m *merger) skipsExcluded(at stream.Position, was *stream.Part) bool {
+	newest := newestCounted(at)
+	if !m.hasOldFilter || !slices.Equal(at.Subjects, m.opts.Subjects) || was.Newest() >= newest {
+		return false
+	}
+	hasJustReturned := func(g stream.Gap) bool { return g.Stream == was.Stream && g.From != 0 && g.Until >= newest }
+	return !slices.ContainsFunc(cursorOf(at).Gaps, hasJustReturned)
 }
 
 func (in *input) surveyFrom(ctx context.Context, at stream.Part) error {
@@ -111,8 +173,10 @@ func (in *input) partAfter(ctx context.Context, t int64) (stream.Part, error) {
 		return stream.Part{}, err
 	}
 	leader := in.latest.Load()
-	return stream.Part{Stream: in.opts.Stream, Created: leader.Created, Seq: seq, Joined: leader.State.LastSeq, After: t}, nil
+	return stream.Part{Stream: in.opts.Stream, Created: leader.Created, Seq: seq, Joined: leader.State.LastSeq, After: t, Kinds: in.kinds}, nil
 }
+
+const resumeAdvice = "to continue with its first message that is newer than the counted ones, restart with --on-stream-mismatch="
 
 // rejoin finds the position in a stream that no longer matches the received position, and explains the change in the mismatch.
 func (in *input) rejoin(ctx context.Context, change *stream.Mismatch) error {
@@ -122,31 +186,63 @@ func (in *input) rejoin(ctx context.Context, change *stream.Mismatch) error {
 	}
 	change.Stream = was.Stream
 	created := in.received.Created
-	const resume = "to continue with its first message that is newer than the counted ones, restart with --on-stream-mismatch="
 	switch {
 	case created.Equal(was.Created):
 		in.received.Joined = max(in.received.Joined, was.Seq) // a new leader may yet find the counted messages
-		change.Details = fmt.Sprintf("stream %s has lost its newest messages; %sresume", was.Stream, resume)
+		change.Details = fmt.Sprintf("stream %s has lost its newest messages; %sresume", was.Stream, resumeAdvice)
 	case created.UnixNano() > was.Newest():
-		change.Details = fmt.Sprintf("stream %s was re-created; %sresume", was.Stream, resume)
+		change.Details = fmt.Sprintf("stream %s was re-created; %sresume", was.Stream, resumeAdvice)
 	default: // It existed at the same time as the counted stream, so it is probably on another server.
 		change.IsUnrelated = true
-		change.Details = fmt.Sprintf("stream %s is not the stream that was counted; check --nats.url; %srebase", was.Stream, resume)
+		change.Details = fmt.Sprintf("stream %s is not the stream that was counted; check --nats.url; %srebase", was.Stream, resumeAdvice)
 	}
 	return nil
 }
 
+// replaceAll returns the mismatch for a list that has none of the counted streams. Only the origins of a counted copy continue it.
+func (m *merger) replaceAll(ctx context.Context, at stream.Position, resume *stream.Position) error {
+	mismatch := unrelatedStreams(at.Stream, m.opts.Stream)
+	if at.IsMerged() {
+		return mismatch
+	}
+	resume.Cursor.Gaps = nil
+	resume.Cursor.Removed = nil
+	counted, err := m.inputs[0].lookUp(ctx, at.Stream)
+	switch {
+	case err != nil:
+		return err
+	case counted == nil: // It may have been a copy, whose messages must not be counted again.
+		mismatch.Resume = resume
+		mismatch.Details += "; in this case, rebase counts only the messages that are newer than the counted ones"
+	case counted.Created.Equal(at.Created) && slices.ContainsFunc(m.inputs, func(in *input) bool { return hasOrigin(&counted.Config, in.opts.Stream) }):
+		return &stream.Mismatch{Field: stream.FieldStreams, Want: at.Stream, Have: m.opts.Stream, Resume: resume}
+	}
+	return mismatch
+}
+
+// hasOrigin reports whether a stream gets messages from the named origin.
+func hasOrigin(c *jetstream.StreamConfig, origin string) bool {
+	isOrigin := func(s *jetstream.StreamSource) bool { return s != nil && s.Name == origin }
+	return isOrigin(c.Mirror) || slices.ContainsFunc(c.Sources, isOrigin)
+}
+
+func unrelatedStreams(counted, configured string) *stream.Mismatch {
+	return &stream.Mismatch{Field: "created", Want: counted, Have: configured, IsUnrelated: true, Details: fmt.Sprintf(
+		"the exporter has counted %s, and %s has none of these streams; correct --nats.url or --nats.stream, or %s",
+		counted, configured, stream.StartOverAdvice)}
+}
+
 // leaveList returns the mismatch between a position in a merged stream and a single stream.
 func leaveList(at stream.Position, name string) *stream.Mismatch {
-	part := findPart(at.Cursor, name)
+	part := at.Cursor.Find(name)
 	if part == nil {
-		return &stream.Mismatch{Field: "created", Want: at.Stream, Have: name, IsUnrelated: true, Details: fmt.Sprintf(
-			"stream %s is not among the counted streams %s; correct --nats.stream, or restart with --on-stream-mismatch=rebase (count "+
-				"all its messages in addition to the totals) or reset (discard the totals)", name, at.Stream)}
+		return unrelatedStreams(at.Stream, name)
 	}
 	resume := part.Position(at.Subjects)
 	resume.Count = at.Count
-	// The other streams may have had newer messages, which a return to the list must not count again.
-	resume.Cursor = &stream.Cursor{Parts: []stream.Part{{After: newestCounted(at)}}}
+	newest := newestCounted(at)
+	rest := changeList(at.Cursor, []string{name}, newest)
+	// The other streams may have had newer messages, which a stream that is added later must not precede.
+	resume.Cursor = &stream.Cursor{Parts: []stream.Part{{After: newest, Kinds: part.Kinds}}, Removed: rest.Removed, Gaps: rest.Gaps}
 	return &stream.Mismatch{Field: stream.FieldStreams, Want: at.Stream, Have: name, Resume: &resume}
 }

@@ -1,7 +1,9 @@
 package jetstream
 
 import (
+	"fmt"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -61,26 +63,74 @@ func TestReturnToAStreamThatWasNeverRead(t *testing.T) {
 	tm.count("B", "a=1 b=1 lost=0")
 }
 
-func TestEachAddedStreamIsNamedUnlessItReplacesACombinedStream(t *testing.T) {
+func TestEachAddedStreamIsNamed(t *testing.T) {
 	t.Parallel()
-	tm := newTeam(t, "A", "B", "C", "D")
+	tm := newTeam(t, "A", "B", "C")
 	tm.send("a.x")
 	tm.count("A", "a=1 lost=0")
-	c := tm.start("B,C")
+	tm.count("A,B", "a=1 lost=0")
+	tm.remove("B")
+	tm.create("B")
+	c := tm.start("A,B,C")
 	c.waitCounts("a=1 lost=0")
-	require.Empty(t, c.Position().Cursor.HistoryWarnings(time.Time{}, time.UTC))
-	c.stop()
-	tm.count("B,C,D", "a=1 lost=0")
-	tm.remove("D")
-	tm.create("D")
-	c = tm.start("A,B,D")
-	c.waitCounts("a=1 lost=0")
-	at := c.Position()
-	warnings := at.Cursor.HistoryWarnings(time.Time{}, time.UTC)
+	warnings := c.warnings(time.Time{}, time.Time{})
 	require.Len(t, warnings, 2)
-	require.Contains(t, warnings[0], "Stream A was added to the list after")
-	require.Contains(t, warnings[1], "Stream D was added to the list after")
-	require.Empty(t, at.Cursor.HistoryWarnings(time.Unix(0, at.Time), time.UTC))
+	require.Contains(t, warnings[0], "Stream B was not counted before")
+	require.Contains(t, warnings[1], "Stream C was not counted before")
+	require.Empty(t, c.warnings(time.Unix(0, c.Position().Time), time.Time{}))
+}
+
+func TestReturningStreamContinuesWhereItLeft(t *testing.T) {
+	t.Parallel()
+	for name, without := range map[string]string{"list": "A,C", "single stream": "A"} {
+		for _, isFiltered := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, ", filtered: ", isFiltered), func(t *testing.T) {
+				t.Parallel()
+				tm := newBackdatedTeam(t)
+				start := func(streams, want string) *counter {
+					tm.subjects = nil
+					for _, name := range stream.SplitList(streams) {
+						if isFiltered {
+							tm.subjects = append(tm.subjects, strings.ToLower(name)+".x")
+						}
+					}
+					c := tm.start(streams)
+					c.waitCounts(want)
+					return c
+				}
+				tm.restore("A", "{}", hoursAgo(9, 7)...)
+				tm.restore("B", "{}", hoursAgo(8)...)
+				tm.restore("C", "{}", hoursAgo(9)...)
+				start("A,B,C", "a=2 b=1 c=1 lost=0").stop()
+
+				tm.restore("A", "{}", hoursAgo(9, 7, 3)...)
+				tm.restore("B", "{}", hoursAgo(8, 5, 4)...)
+				c := start(without, "a=3 b=1 c=1 lost=0")
+				require.Equal(t, []string{"Stream B has not been counted since " + hoursAgo(7)[0].UTC().Format("2006-01-02 15:04") +
+					" UTC, so the KPIs of that time lack its events."}, c.warnings(hoursAgo(9)[0], time.Time{})[:1])
+				c.stop()
+
+				c = start("A,B,C", "a=3 b=3 c=1 lost=0")
+				require.Contains(t, c.warnings(hoursAgo(6)[0], hoursAgo(5)[0])[0], "Stream B was not counted from")
+				require.Empty(t, c.warnings(time.Time{}, hoursAgo(7)[0]))
+				require.Empty(t, c.warnings(hoursAgo(3)[0], time.Time{}))
+			})
+		}
+	}
+}
+
+func TestRolledBackStreamLeavesAGapInTheHistory(t *testing.T) {
+	t.Parallel()
+	tm := newBackdatedTeam(t)
+	tm.restore("A", "{}", hoursAgo(9)...)
+	tm.restore("B", "{}", hoursAgo(8, 7)...)
+	tm.count("A,B", "a=1 b=2 lost=0")
+	tm.restore("B", "{}", hoursAgo(8)...)
+	tm.send("a.x")
+	c := tm.start("A,B")
+	c.waitCounts("a=2 b=2 lost=0")
+	require.True(t, c.hasRecorded(hoursAgo(8)[0]))
+	require.False(t, c.hasRecorded(hoursAgo(4)[0]), "the lost stream may have had messages then")
 }
 
 func TestOrderOfTheListIsNoChange(t *testing.T) {
@@ -100,20 +150,6 @@ func TestListGetsItsHistoryIfNoEventWasCounted(t *testing.T) {
 	store(t, tm.nc, "b.x", "not JSON")
 	tm.count("B", "lost=0")
 	tm.count("A,B", "a=1 lost=0")
-}
-
-func TestStreamOutsideTheListIsAMismatch(t *testing.T) {
-	t.Parallel()
-	for policy, want := range map[config.Policy]string{config.Rebase: "a=1 c=1 lost=0", config.Reset: "c=1 lost=0"} {
-		tm := newTeam(t, "A", "B", "C")
-		tm.send("c.x", "a.x")
-		tm.count("A,B", "a=1 lost=0")
-		c := tm.start("C")
-		require.Equal(t, engine.PhaseMismatch, c.waitNotReady("stream C is not among the counted streams A,B").Phase)
-		c.stop()
-		tm.policy = policy
-		tm.count("C", want)
-	}
 }
 
 func TestMissingStreamStopsAllCountingUntilItIsRecreated(t *testing.T) {
@@ -154,24 +190,6 @@ func TestHaltStopsAtARecreatedStream(t *testing.T) {
 
 	tm.policy = config.Reset // must not discard the totals, because the mismatch is recoverable
 	tm.count("A,B", "a=2 b=2 lost=0")
-}
-
-func TestStreamsOnAnotherServerAreAMismatch(t *testing.T) {
-	t.Parallel()
-	staging := newTeam(t, "A", "B")
-	staging.send("a.x", "b.x")
-	tm := newTeam(t, "A", "B")
-	tm.send("a.x", "b.x")
-	tm.count("A,B", "a=1 b=1 lost=0")
-	staging.send("a.x")
-
-	tm.reader = staging.nc
-	c := tm.start("A,B")
-	require.Equal(t, engine.PhaseMismatch, c.waitNotReady("stream A is not the stream that was counted; check --nats.url").Phase)
-	c.stop()
-
-	tm.policy = config.Rebase
-	tm.count("A,B", "a=2 b=1 lost=0")
 }
 
 func TestRolledBackStreamContinuesWithItsNewMessages(t *testing.T) {

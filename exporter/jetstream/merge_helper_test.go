@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -18,16 +19,20 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // team has streams such as A, which stores the subjects a.>, and the data directory of an exporter that counts them.
 type team struct {
 	t      *testing.T
+	server *embedded.Server // nil unless the streams can be backdated
 	nc     *nats.Conn
 	js     jetstream.JetStream
 	reader *nats.Conn // the exporter's connection
@@ -42,6 +47,37 @@ func newTeam(t *testing.T, streams ...string) *team {
 	t.Helper()
 	return teamAt(t, client(t, natstest.Start(t)), streams...)
 }
+
+// newBackdatedTeam returns a team whose streams are created with restore.
+func newBackdatedTeam(t *testing.T) *team {
+	t.Helper()
+	server := natstest.Embedded(t)
+	tm := teamAt(t, dial(t, Config{Embedded: server}))
+	tm.server = server
+	return tm
+}
+
+// restore replaces a stream with one that has stored a message at each of the given times.
+func (tm *team) restore(name, payload string, times ...time.Time) {
+	tm.t.Helper()
+	_ = tm.js.DeleteStream(tm.t.Context(), name) // it may not exist
+	prefix := strings.ToLower(name)
+	var messages []embedded.Message
+	for _, at := range times {
+		messages = append(messages, embedded.Message{Subject: prefix + ".x", Stored: at, Data: []byte(payload)})
+	}
+	require.NoError(tm.t, tm.server.Restore(tm.t.Context(), jetstream.StreamConfig{Name: name, Subjects: []string{prefix + ".>"}}, slices.Values(messages)))
+}
+
+// hoursAgo returns the times that are the given numbers of hours before the tests started.
+func hoursAgo(hours ...int) (times []time.Time) {
+	for _, n := range hours {
+		times = append(times, testsStarted.Add(-time.Duration(n)*time.Hour))
+	}
+	return times
+}
+
+var testsStarted = time.Now()
 
 func teamAt(t *testing.T, nc *nats.Conn, streams ...string) *team {
 	t.Helper()
@@ -97,6 +133,7 @@ type counter struct {
 	*engine.Engine
 	t    *testing.T
 	log  *proctest.Output
+	dir  string
 	stop func()
 }
 
@@ -109,16 +146,19 @@ func (tm *team) start(streams string, change ...func(*timing)) *counter {
 	cfg.OnMismatch = tm.policy
 	cfg.WatchInterval = 20 * time.Millisecond
 	var err error
-	cfg.Mapping, err = mapping.Parse(`{type: "message.user", bot: $subject[0], channel: "web", chat: "1"}`)
+	cfg.Mapping, err = mapping.Parse(`{type: "message.user", bot: $subject[0], channel: "web", chat: "1"} + .`)
 	require.NoError(t, err)
 	checkpoints, err := storage.Open(storage.Config{Dir: tm.dir})
 	require.NoError(t, err)
-	c := &counter{t: t, log: &proctest.Output{}}
+	c := &counter{t: t, log: &proctest.Output{}, dir: tm.dir}
 	log := slog.New(slog.NewTextHandler(c.log, nil))
 	c.Engine, err = engine.New(cfg, checkpoints, log)
 	require.NoError(t, err)
 	report := func(r Report) { c.SetAdvice(r.Advice) }
-	source, err := NewSource(tm.reader, Options{API: tm.api, Stream: streams, Subjects: tm.subjects, MappingIsConfigured: true, Logger: log, Report: report})
+	source, err := NewSource(tm.reader, Options{
+		API: tm.api, Stream: streams, Subjects: tm.subjects, MappingIsConfigured: true, Logger: log, Report: report,
+		KindsOf: mapping.NewDecoder(cfg.Mapping, cfg.Events).KindsOf,
+	})
 	require.NoError(t, err)
 	for _, f := range change {
 		f(&source.timing)
@@ -186,6 +226,19 @@ func (c *counter) waitNotReady(text string) (s engine.Status) {
 		return strings.Contains(reason, text)
 	})
 	return s
+}
+
+// hasRecorded reports whether the report history covers a time.
+func (c *counter) hasRecorded(at time.Time) bool {
+	files, _ := c.UnstoredHistory(time.Now())
+	stored, err := storage.ListHistory(c.dir)
+	require.NoError(c.t, err)
+	return slices.ContainsFunc(append(files, stored...), func(f history.File) bool { return f.From <= at.UnixNano() && at.UnixNano() < f.To })
+}
+
+// warnings returns the warnings about the history of a period.
+func (c *counter) warnings(from, to time.Time) []string {
+	return c.Position().Cursor.HistoryWarnings(timetext.TimeRange{From: from, To: to}, time.UTC)
 }
 
 // problems returns the engine's advice without the reasons.

@@ -1,18 +1,113 @@
 package jetstream
 
 import (
+	"context"
+	"slices"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// firstMessageDelay is how much later than the other streams a restored stream may begin without limiting the history. Its real
-// creation time is unknown, and a help desk or a survey can be quiet for that long.
-const firstMessageDelay = 24 * time.Hour
+// This file decides which times a list covers. Without a stream of chatKinds, the chats of the other streams would be counted wrongly,
+// so nothing is counted for a time that such a stream lacks. Any other stream only gets a stream.Gap.
 
-// historyStart returns the time from which all streams are complete, in Unix nanoseconds, and the stream that determines it. The limit
-// is zero if no message precedes that time.
-func historyStart(streams []*leaderInfo, now int64) (start int64, limit stream.HistoryLimit) {
+var chatKinds = stream.KindsOf(event.ChatStarted, event.ChatEnded, event.MessageUser, event.MessageBot, event.MessageOperator,
+	event.HandoverRequested, event.HandoverAccepted)
+
+const (
+	// maxExamined is how many messages of a stream are translated an extra time to learn which kinds of events it yields.
+	maxExamined = 5000
+	// firstMessageDelay is how much later than the other streams a restored stream may begin and still count as complete. Its real
+	// creation time is unknown, and a help desk or a survey can be quiet for that long.
+	firstMessageDelay = 24 * time.Hour
+	// maxQuietMessages is how many messages a stream's rate may predict for a time that is taken as quiet.
+	maxQuietMessages = 20
+)
+
+// findHistory returns the time at which the history begins, in Unix nanoseconds, and a cursor with its Limit and Gaps. The streams
+// must have been surveyed from their first messages.
+func (m *merger) findHistory(ctx context.Context) (start int64, c stream.Cursor, err error) {
+	var leaders []*leaderInfo
+	for _, in := range m.inputs {
+		leaders = append(leaders, in.leader)
+	}
+	start, begins := beginnings(leaders, m.inputs[0].mark)
+	for i, in := range m.inputs {
+		if part := m.opts.Known.Cursor.Find(in.opts.Stream); part != nil {
+			in.kinds |= part.Kinds
+		}
+		if begins[i] <= start {
+			continue
+		}
+		if err := in.examine(ctx); err != nil {
+			return 0, c, in.blame(err)
+		}
+		if in.kinds&chatKinds != 0 && !m.wasCountedWithout(in, begins[i]) {
+			start = begins[i]
+			c.Limit = stream.HistoryLimit{Stream: in.opts.Stream, Since: start}
+		}
+	}
+	for i, in := range m.inputs {
+		if begins[i]-start > int64(stream.MinGap) {
+			c.Gaps = append(c.Gaps, stream.Gap{Stream: in.opts.Stream, Until: begins[i]})
+		}
+	}
+	return start, c, nil
+}
+
+// wasCountedWithout reports whether the exporter has counted the time before a stream's beginning without that stream too.
+func (m *merger) wasCountedWithout(in *input, begins int64) bool {
+	known := m.opts.Known.Cursor
+	return known != nil && slices.ContainsFunc(known.Gaps, func(g stream.Gap) bool {
+		return g.Stream == in.opts.Stream && g.From == 0 && (begins <= g.Until || !in.leader.hasDeletedOldest())
+	})
+}
+
+// noteLoss records in the cursor that the stream has lost the messages that it stored after the given time, and no longer has.
+func (in *input) noteLoss(c *stream.Cursor, readUntil int64) {
+	gap := stream.Gap{Stream: in.opts.Stream, From: readUntil, Until: in.leader.completeSince(in.mark)}
+	isSame := func(g stream.Gap) bool { return g.Stream == gap.Stream && g.Until >= gap.From }
+	switch i := slices.IndexFunc(c.Gaps, isSame); {
+	case gap.Until <= gap.From:
+	case in.kinds == 0 || in.kinds&chatKinds != 0:
+		c.GapUntil = max(c.GapUntil, gap.Until)
+	case i >= 0:
+		c.Gaps[i].Until = max(c.Gaps[i].Until, gap.Until)
+	default:
+		c.Gaps = append(c.Gaps, gap)
+	}
+}
+
+// examine reads the stream's first messages until it knows whether they yield chatKinds.
+func (in *input) examine(ctx context.Context) error {
+	isKnown := func() bool { return in.kinds&chatKinds != 0 || in.examined >= maxExamined || in.isDrained() }
+	if in.examined > 0 || isKnown() {
+		return nil
+	}
+	defer in.Close() //nolint:errcheck // the server deletes the consumer later
+	err := in.startWithRetries(ctx, in.received)
+	for err == nil && !isKnown() {
+		err = in.fetch(ctx)
+		for i := range in.queue {
+			in.learnKinds(&in.queue[i])
+		}
+		in.queue = nil
+	}
+	return err
+}
+
+func (in *input) learnKinds(m *stream.Message) {
+	if in.examined < maxExamined && !m.Skip {
+		in.examined++
+		in.kinds |= in.opts.KindsOf(m)
+	}
+}
+
+// beginnings returns the earliest time at which any stream is complete and has messages, and the time from which each stream is
+// complete. All times are in Unix nanoseconds.
+func beginnings(streams []*leaderInfo, now int64) (earliest int64, begins []int64) {
+	begins = make([]int64, len(streams))
 	var oldest *leaderInfo
 	for _, s := range streams {
 		if s.State.Msgs > 0 && (oldest == nil || s.State.FirstTime.Before(oldest.State.FirstTime)) {
@@ -20,19 +115,17 @@ func historyStart(streams []*leaderInfo, now int64) (start int64, limit stream.H
 		}
 	}
 	if oldest == nil {
-		return 0, limit
+		return 0, begins
 	}
 	first := oldest.State.FirstTime.UnixNano()
-	start = max(first, oldest.completeSince(now)) // NATS deletes expired messages a little late
-	for _, s := range streams {
+	for i, s := range streams {
 		since := s.completeSince(now)
 		beginsQuietly := s.isRestored() && !s.hasDeletedOldest() && since-first <= int64(firstMessageDelay)
-		if since > start && !beginsQuietly {
-			start = since
-			limit = stream.HistoryLimit{Stream: s.Config.Name, Since: since}
+		if !beginsQuietly {
+			begins[i] = since
 		}
 	}
-	return start, limit
+	return max(first, oldest.completeSince(now)), begins // NATS deletes expired messages a little late
 }
 
 // completeSince returns the time since which the stream has kept its messages, in Unix nanoseconds.
@@ -41,12 +134,27 @@ func (s *leaderInfo) completeSince(now int64) int64 {
 	expired := now - int64(s.Config.MaxAge)
 	hasExpiredMessages := s.Config.MaxAge > 0 && (created < expired || s.isRestored())
 	switch {
-	case s.hasDeletedOldest() && hasExpiredMessages && !s.isFull():
+	case s.hasDeletedOldest() && hasExpiredMessages && !s.isFull() && s.mayHaveBeenQuietSince(expired, now):
 		return expired
 	case s.oldestKnown().Unix() > 0 && (s.hasDeletedOldest() || s.isRestored()):
 		return s.oldestKnown().UnixNano()
 	}
 	return created
+}
+
+// mayHaveBeenQuietSince reports whether the stream can have stored nothing between a time and its first message. If not, a purge
+// or a lower limit has deleted the messages of that time.
+func (s *leaderInfo) mayHaveBeenQuietSince(t, now int64) bool {
+	if s.State.Msgs == 0 {
+		return s.State.LastTime.Before(time.Unix(0, t))
+	}
+	first := s.State.FirstTime.UnixNano()
+	deleted := float64(s.State.FirstSeq - max(s.Config.FirstSeq, 1))
+	rate := deleted / float64(first-s.Created.UnixNano())
+	if s.isRestored() { // the age of the deleted messages is unknown
+		rate = float64(s.State.Msgs) / float64(now-first)
+	}
+	return min(deleted, rate*float64(first-t)) < maxQuietMessages
 }
 
 // oldestKnown returns the stored time of the first message or, if the stream is empty, of the last deleted message. It may be unknown.

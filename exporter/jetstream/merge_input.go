@@ -16,6 +16,10 @@ type input struct {
 	received stream.Part      // the position after the last fetched message
 	queue    []stream.Message // fetched messages that have not been released
 	pending  uint64           // messages after the queue, according to the consumer
+	early    int              // how many of the queued messages were stored before the server's clock was set back
+
+	kinds    stream.Kinds // the kinds of events that the stream is known to yield
+	examined int          // from how many messages this process has learned them
 
 	// According to the last survey, no message to read was stored before the time mark, unless its sequence number is at most end.
 	mark       int64
@@ -28,7 +32,6 @@ type input struct {
 	readUntil      int64 // all earlier messages have been fetched
 	possibleLossAt time.Time
 	hasRetried     bool // whether the consumer has been replaced since it last delivered a message
-	wasAhead       bool // whether the next message was from the future
 }
 
 // streamError is an error that stops the merge because of one stream.
@@ -133,6 +136,9 @@ func (in *input) isDrained() bool { return in.received.Seq >= in.end }
 // hasDropped reports whether the stream has deleted messages up to seq that were neither fetched nor gone when it joined the list.
 func (in *input) hasDropped(seq uint64) bool { return seq > max(in.received.Seq, in.received.Joined) }
 
+// isOvertaken reports whether the start of the stream has moved past the received position.
+func (in *input) isOvertaken() bool { return in.hasDropped(max(in.leader.State.FirstSeq, 1) - 1) }
+
 // lostTo returns the sequence number up to which the unread messages were deleted, or 0 if no loss is certain.
 func (in *input) lostTo() uint64 {
 	seq := max(in.leader.State.FirstSeq, 1) - 1
@@ -147,9 +153,8 @@ func (in *input) lostTo() uint64 {
 
 // notePossibleLoss records whether a filtered stream has deleted messages from a time that has not been read.
 func (in *input) notePossibleLoss() {
-	isOvertaken := in.hasDropped(max(in.leader.State.FirstSeq, 1) - 1)
 	unreadSince := max(in.readUntil, in.received.Newest())
-	if in.isFiltered() && isOvertaken && in.leader.completeSince(in.mark) > unreadSince {
+	if in.isFiltered() && in.isOvertaken() && in.leader.completeSince(in.mark) > unreadSince {
 		in.possibleLossAt = time.Now()
 	}
 	if in.isDrained() {
@@ -161,15 +166,7 @@ func (in *input) notePossibleLoss() {
 func (in *input) start(ctx context.Context, at stream.Part) error {
 	in.received = at
 	in.queue = nil
-	if in.wasAhead { // The engine must not become ready until that message is due.
-		next, _, err := in.Peek(ctx, at.Position(in.subjects))
-		if err == nil && next != nil {
-			err = in.checkNotAhead(next)
-		}
-		if err != nil {
-			return err
-		}
-	}
+	in.early = 0
 	info, err := in.Open(ctx, at.Position(in.subjects))
 	in.pending = info.Pending
 	return err
@@ -187,24 +184,13 @@ func (in *input) startWithRetries(ctx context.Context, at stream.Part) error {
 	return err
 }
 
-// checkNotAhead returns an error for a message from the future, which would silently hold back the rest of its stream.
-func (in *input) checkNotAhead(m *stream.Message) error {
-	stored := time.Unix(0, m.Time)
-	in.wasAhead = time.Until(stored) > in.leader.clockOffset+in.timing.margin
-	if !in.wasAhead {
-		return nil
-	}
-	return fmt.Errorf("message %d has the future stored time %s, because the server's clock was ahead; counting waits until then, unless "+
-		"you delete the message with: nats stream rmm %s %d", m.Seq, stored.UTC().Format(time.RFC3339), in.opts.Stream, m.Seq)
-}
-
-// fetch fills the empty queue. It waits only if the last survey has promised a message.
+// fetch adds messages to the queue. It waits only if the queue is empty and the last survey has promised a message.
 func (in *input) fetch(ctx context.Context) error {
 	b, err := in.nextBatch(ctx)
 	if err != nil && ctx.Err() == nil && !in.hasRetried {
 		// A sparse stream can wait so long for the others that its consumer expires.
 		in.hasRetried = true
-		if err = in.start(ctx, in.received); err == nil {
+		if _, err = in.Open(ctx, in.received.Position(in.subjects)); err == nil {
 			b, err = in.nextBatch(ctx)
 		}
 	}
@@ -212,20 +198,26 @@ func (in *input) fetch(ctx context.Context) error {
 		return err
 	}
 	if len(b.Messages) == 0 {
-		in.pending = 0
+		if len(in.queue) == 0 {
+			in.pending = 0
+		}
 		return nil
 	}
 	last := &b.Messages[len(b.Messages)-1]
 	in.received.Seq = last.Seq
 	in.received.Time = last.Time
-	in.queue = b.Messages
+	if len(in.queue) == 0 {
+		in.queue = b.Messages
+	} else {
+		in.queue = append(in.queue, b.Messages...)
+	}
 	in.pending = b.Pending
 	in.hasRetried = false
 	return nil
 }
 
 func (in *input) nextBatch(ctx context.Context) (stream.Batch, error) {
-	if in.isDrained() {
+	if in.isDrained() || len(in.queue) > 0 {
 		return in.poll()
 	}
 	waitCtx, cancel := context.WithTimeout(ctx, in.timing.silence())

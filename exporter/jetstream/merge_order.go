@@ -33,33 +33,49 @@ func (m *merger) Next(ctx context.Context) (stream.Batch, error) {
 	return stream.Batch{}, ctx.Err()
 }
 
-// refill fetches messages for the empty queues. It surveys every stream regularly. After a wait, it also surveys the streams that hold
-// back a message.
+// refill fetches messages for the empty queues. It also fetches for a queue that is only held back, because NATS may delete a message
+// soon after storing it. It surveys every stream regularly. After a wait, it also surveys the streams that hold back a message.
 func (m *merger) refill(ctx context.Context, hasWaited bool) error {
 	hasNews := m.waitingFor.Stream != ""
 	oldest := m.oldest()
 	for _, in := range m.inputs {
-		holdsBack := hasWaited && oldest >= 0 && m.mayPrecede(in, m.inputs[oldest].queue[0].Time)
+		holdsBack := hasWaited && oldest >= 0 && m.mayPrecede(in, m.nextTime(m.inputs[oldest]))
 		if holdsBack || time.Since(in.surveyed) > m.timing.survey {
 			hasNews = true
 			if err := m.resurvey(ctx, in); err != nil {
 				return in.blame(err)
 			}
 		}
-		if len(in.queue) == 0 {
-			if err := in.fetch(ctx); err != nil {
-				return in.blame(err)
-			}
+		queued := len(in.queue)
+		if queued > 0 && !m.isRecent(in) {
+			continue
 		}
-		if m.isLive() && len(in.queue) > 0 {
-			if err := in.checkNotAhead(&in.queue[0]); err != nil {
-				return in.blame(err)
+		if err := in.fetch(ctx); err != nil {
+			return in.blame(err)
+		}
+		if m.findCorrection(in, queued) && m.isLive() {
+			if err := m.resurveyAll(ctx); err != nil { // The other streams may have no later message that reveals the correction.
+				return err
 			}
 		}
 	}
 	if hasNews {
 		m.waitingFor = stream.Advice{}
 		m.report(ctx, nil)
+	}
+	return nil
+}
+
+// isRecent reports whether the input's next message is so new that the merger may be holding it back.
+func (m *merger) isRecent(in *input) bool {
+	return m.isLive() && in.queue[0].Time > in.mark-2*int64(m.margin)
+}
+
+func (m *merger) resurveyAll(ctx context.Context) error {
+	for _, in := range m.inputs {
+		if err := m.resurvey(ctx, in); err != nil {
+			return in.blame(err)
+		}
 	}
 	return nil
 }
@@ -75,6 +91,8 @@ func (m *merger) resurvey(ctx context.Context, in *input) error {
 		return errors.New("its subjects have changed")
 	case m.isLive() && in.isDrained() && len(in.queue) == 0 && in.lostTo() > 0:
 		return errors.New("it has deleted unread messages")
+	case len(in.queue) > 0 && in.leader.hasClock && goesBack(in.received.Time, in.mark):
+		m.noteCorrection(in, len(in.queue), in.mark)
 	}
 	return nil
 }
@@ -83,7 +101,7 @@ func (m *merger) resurvey(ctx context.Context, in *input) error {
 func (m *merger) oldest() int {
 	oldest := -1
 	for i, in := range m.inputs {
-		if len(in.queue) > 0 && (oldest < 0 || in.queue[0].Time < m.inputs[oldest].queue[0].Time) {
+		if len(in.queue) > 0 && (oldest < 0 || m.precedes(in, m.inputs[oldest])) {
 			oldest = i
 		}
 	}
@@ -107,12 +125,14 @@ func (m *merger) release() (b stream.Batch) {
 		}
 		in := m.inputs[i]
 		next := in.queue[0]
-		if slices.ContainsFunc(m.inputs, func(other *input) bool { return m.mayPrecede(other, next.Time) }) {
+		at := m.nextTime(in)
+		if slices.ContainsFunc(m.inputs, func(other *input) bool { return m.mayPrecede(other, at) }) {
 			break
 		}
 		m.advance(i, &next)
 		b.Messages = append(b.Messages, next)
 		in.queue = in.queue[1:]
+		in.early = max(in.early-1, 0)
 		if len(in.queue) == 0 {
 			break
 		}
@@ -142,6 +162,10 @@ func (m *merger) advance(i int, next *stream.Message) {
 			"late_by", time.Duration(previous.Time-next.Time))
 	}
 
+	if m.isLive() || len(cursor.Gaps) > 0 { // Only a report on a gap needs the kinds, and any stream can get a gap later.
+		m.inputs[i].learnKinds(next)
+		part.Kinds = m.inputs[i].kinds
+	}
 	part.Seq = next.Seq
 	part.Time = next.Time
 	cursor.Origin = i

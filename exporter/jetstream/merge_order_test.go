@@ -40,7 +40,7 @@ func drawStream(t *rapid.T, name string) storedStream {
 func replayMerge(t *rapid.T, streams []storedStream, from stream.Applied) (merged []stream.Message) {
 	m := &merger{opts: Options{Logger: slog.New(slog.DiscardHandler)}, margin: testMargin, cursor: from.Cursor, seq: from.Seq}
 	for i, s := range streams {
-		in := &input{received: from.Cursor.Parts[i]}
+		in := &input{received: from.Cursor.Parts[i], examined: maxExamined}
 		if s.isFiltered {
 			in.applied = []string{"x"}
 		}
@@ -114,7 +114,7 @@ func TestLateMessageIsCountedOnceAndLogged(t *testing.T) {
 	t.Parallel()
 	s := &Source{}
 	log := captureLog(s)
-	late := &input{queue: []stream.Message{{Seq: 1, Time: int64(time.Second)}}}
+	late := &input{examined: maxExamined, queue: []stream.Message{{Seq: 1, Time: int64(time.Second)}}}
 	cursor := &stream.Cursor{Parts: []stream.Part{{Stream: "A", Seq: 1, Time: int64(8 * time.Second)}, {Stream: "B"}}}
 	m := &merger{opts: s.opts, margin: testMargin, cursor: cursor, seq: 1, inputs: []*input{{mark: int64(time.Minute)}, late}}
 	require.Len(t, m.release().Messages, 1)

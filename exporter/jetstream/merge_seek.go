@@ -14,7 +14,7 @@ import (
 // bounds says where the merged stream began and ended when it was measured.
 type bounds struct {
 	start, end cut
-	limit      stream.HistoryLimit
+	history    stream.Cursor // has the Limit and the Gaps
 }
 
 // cut is the position before the messages that were stored at a time or later. Its sequence number is the sum of the streams' numbers.
@@ -53,7 +53,6 @@ func (m *merger) locate(ctx context.Context, at stream.Position) (stream.Positio
 
 // measure finds the bounds of the merged stream, and forgets the earlier cuts.
 func (m *merger) measure(ctx context.Context) error {
-	var leaders []*leaderInfo
 	var ends []stream.Part
 	for _, in := range m.inputs {
 		in.subjects = m.opts.Subjects
@@ -61,16 +60,17 @@ func (m *merger) measure(ctx context.Context) error {
 			return in.blame(err)
 		}
 		state := &in.leader.State
-		leaders = append(leaders, in.leader)
 		ends = append(ends, stream.Part{
 			Stream: in.opts.Stream, Created: in.leader.Created, Seq: max(in.end, max(state.FirstSeq, 1)-1), Joined: state.LastSeq,
 		})
 	}
-	start, limit := historyStart(leaders, m.inputs[0].mark)
+	start, history, err := m.findHistory(ctx)
+	if err != nil {
+		return err
+	}
 	m.cuts = nil
-	m.bounds = &bounds{limit: limit}
+	m.bounds = &bounds{history: history}
 	m.bounds.end = m.addCut(math.MaxInt64, ends)
-	var err error
 	if m.bounds.start, err = m.cutAt(ctx, start); err != nil {
 		m.bounds = nil
 		return err
@@ -94,7 +94,7 @@ func (m *merger) cutAt(ctx context.Context, t int64) (cut, error) {
 
 func (m *merger) addCut(t int64, parts []stream.Part) cut {
 	c := cut{time: t}
-	c.Cursor = &stream.Cursor{Parts: parts, First: m.bounds.start.Seq + 1, Limit: m.bounds.limit}
+	c.Cursor = &stream.Cursor{Parts: parts, First: m.bounds.start.Seq + 1, Limit: m.bounds.history.Limit, Gaps: m.bounds.history.Gaps}
 	for _, part := range parts {
 		c.Seq += part.Seq
 	}

@@ -12,10 +12,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter/engine"
-	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
-	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 func TestMessagesDeletedUnreadAreLostAndTheirStreamIsLogged(t *testing.T) {
@@ -122,8 +120,8 @@ func TestHistoryStartKeepsTheMessagesOfEveryFilteredSubject(t *testing.T) {
 	tm.subjects = []string{"a.x", "a.y", "b.x"}
 	tm.send("a.x")
 	tm.create("B")
-	tm.send("a.x", "a.y", "a.z")
-	tm.count("A,B", "a=2 lost=0")
+	tm.send("a.x", "a.y", "a.z", "b.x")
+	tm.count("A,B", "a=2 b=1 lost=0")
 }
 
 func TestFilterFollowsAStreamsNewSubjects(t *testing.T) {
@@ -153,32 +151,13 @@ func TestDeletedConsumerIsReplacedWithoutInterruption(t *testing.T) {
 	require.NotContains(t, c.log.String(), "stopped following")
 }
 
-func TestMessageFromTheFutureStopsCountingUntilItIsDeleted(t *testing.T) {
-	t.Parallel()
-	server := natstest.Embedded(t)
-	now := time.Now()
-	for name, offsets := range map[string][]time.Duration{"a": {-time.Hour}, "b": {-time.Hour, time.Hour}} {
-		var messages []embedded.Message
-		for _, offset := range offsets {
-			messages = append(messages, embedded.Message{Subject: name + ".x", Stored: now.Add(offset), Data: []byte("{}")})
-		}
-		require.NoError(t, server.Restore(t.Context(), jetstream.StreamConfig{Name: name, Subjects: []string{name + ".>"}}, slices.Values(messages)))
-	}
-	tm := teamAt(t, dial(t, Config{Embedded: server}))
-	tm.send("b.x", "a.x")
-	c := tm.start("a,b")
-	c.waitNotReady("stream b: message 2 has the future stored time")
-	c.waitNotReady("nats stream rmm b 2")
-	require.Equal(t, []stream.Advice{{Stream: "b", Setting: "waiting"}}, c.problems())
-	require.NotEqual(t, engine.PhaseLive, c.Status().Phase)
-
-	require.NoError(t, tm.stream("b").DeleteMsg(t.Context(), 2))
-	c.waitCounts("a=2 b=2 lost=0")
-	require.Empty(t, c.problems())
+// shiftClock adds an offset to the clock in the information about one stream.
+func (tm *team) shiftClock(name string, offset *atomic.Int64) {
+	tm.changeInfo(name, func(info *jetstream.StreamInfo) { info.TimeStamp = info.TimeStamp.Add(time.Duration(offset.Load())) })
 }
 
-// shiftClock relays the JetStream API under another prefix, and adds an offset to the clock in the information about one stream.
-func (tm *team) shiftClock(name string, offset *atomic.Int64) {
+// changeInfo relays the JetStream API under another prefix, and changes the information about one stream.
+func (tm *team) changeInfo(name string, change func(*jetstream.StreamInfo)) {
 	tm.api = API{Prefix: "relay"}
 	_, err := tm.nc.Subscribe("relay.>", func(m *nats.Msg) {
 		subject := "$JS.API." + strings.TrimPrefix(m.Subject, "relay.")
@@ -188,12 +167,55 @@ func (tm *team) shiftClock(name string, offset *atomic.Int64) {
 		}
 		if s, err := tm.js.Stream(tm.t.Context(), name); err == nil {
 			info := s.CachedInfo()
-			info.TimeStamp = info.TimeStamp.Add(time.Duration(offset.Load()))
+			change(info)
 			text, _ := json.Marshal(info)
 			_ = m.Respond(text)
 		}
 	})
 	require.NoError(tm.t, err)
+}
+
+func TestMissingJetStreamIsBlamedOnNoStream(t *testing.T) {
+	t.Parallel()
+	tm := newTeam(t, "A", "B")
+	tm.send("a.x")
+	tm.count("A,B", "a=1 lost=0")
+	tm.api = API{Prefix: "unreachable"}
+	c := tm.start("A,B", func(t *timing) { t.outage, t.settle = 0, 0 }) // do not retry within one request
+	require.False(t, c.waitNotReady("JetStream is not responding").IsReading())
+	require.Empty(t, c.problems())
+}
+
+// NATS never delivers a message that is deleted while no pull request is open.
+func TestStreamIsStillFetchedWhileItsMessagesAreHeldBack(t *testing.T) {
+	t.Parallel()
+	tm := newTeam(t, "A", "B")
+	s, err := NewSource(tm.nc, Options{Stream: "A,B", MappingIsConfigured: true})
+	require.NoError(t, err)
+	m, err := newMerger(s)
+	require.NoError(t, err)
+	m.margin = time.Hour
+	require.NoError(t, errorOf(m.Open(t.Context(), stream.Position{})))
+	defer m.Close()
+	for n := 1; n <= 3; n++ {
+		tm.send("a.x")
+		proctest.Until(t, "the message is queued", func() bool {
+			require.NoError(t, m.refill(t.Context(), false))
+			return len(m.inputs[0].queue) == n
+		}, nil)
+	}
+	requests := m.inputs[0].pull.inFlight
+	require.GreaterOrEqual(t, requests[1].expires.Sub(requests[0].expires), m.timing.expiry/2, "the requests must not expire together")
+	require.Equal(t, listPullBytes, requests[0].bytes, "the other streams wait behind these bytes")
+}
+
+func TestListReadsMessagesThatExceedItsPullRequests(t *testing.T) {
+	t.Parallel()
+	tm := newTeam(t, "A", "B")
+	tm.send("a.x")
+	store(t, tm.nc, "a.x", strings.Repeat(" ", 3*listPullBytes))
+	tm.send("b.x", "a.x")
+	tm.count("A,B", "a=2 b=1 lost=0")
 }
 
 func TestStreamWhoseClockIsBehindIsNamedWhileCountingWaits(t *testing.T) {

@@ -18,6 +18,10 @@ const (
 	pullBytes    = 8 << 20   // bytes per pull request, unless a single message needs more
 	maxPullBytes = 256 << 20 // upper bound for a request that was enlarged to fit a message
 
+	// listPullBytes replaces pullBytes for each stream of a list. The streams share one connection, on which their requests and
+	// heartbeats wait behind the other streams' messages.
+	listPullBytes = 256 << 10
+
 	maxInFlight = 2 // number of concurrent pull requests; with two, the server can serve one while the other is in transit
 	// channelSize is the capacity of the channel that receives messages from NATS, which must never
 	// overflow. It has room for the messages of all requests in flight and of one more request,
@@ -62,6 +66,7 @@ type puller struct {
 	consumer     string
 	filter       []string // subject filter to apply on the client; empty if there is none or the server applies it
 	batchSize    int      // messages per pull request
+	isListed     bool     // whether the stream is one of a list
 
 	prefix      string // common prefix of the messages' reply subjects
 	consumerSeq uint64
@@ -277,15 +282,10 @@ func (p *puller) sendRequests() {
 			batch = (batch + 1) / 2 // stagger the two requests so that they do not end together
 		}
 		p.lastID++
-		// A byte limit below the largest message would stall the consumer forever. The server's
-		// maximum payload can change on every reconnect, so it is read each time.
-		r := pullRequest{
-			id:      p.lastID,
-			bytes:   max(pullBytes, 2*int(p.nc.MaxPayload()), p.minBytes),
-			expires: time.Now().Add(p.timing.expiry),
-		}
+		expiry := p.nextExpiry()
+		r := pullRequest{id: p.lastID, bytes: p.nextBytes(), expires: time.Now().Add(expiry)}
 		body := fmt.Appendf(nil, `{"batch":%d,"max_bytes":%d,"expires":%d,"idle_heartbeat":%d}`,
-			batch, r.bytes, p.timing.expiry, p.timing.heartbeat)
+			batch, r.bytes, expiry, p.timing.heartbeat)
 		subject := p.api.subject("CONSUMER.MSG.NEXT." + p.stream + "." + p.consumer)
 		if err := p.nc.PublishRequest(subject, p.inbox+"."+strconv.FormatUint(r.id, 10), body); err != nil {
 			p.err = fmt.Errorf("%w: %w", ErrConnectionLost, err)
@@ -295,6 +295,27 @@ func (p *puller) sendRequests() {
 		p.credit.messages += batch
 		p.credit.bytes += r.bytes
 	}
+}
+
+// nextBytes returns the byte limit of the next pull request.
+func (p *puller) nextBytes() int {
+	if p.isListed {
+		return max(listPullBytes, p.minBytes)
+	}
+	// The server's maximum payload can change on every reconnect, so it is read each time.
+	return max(pullBytes, 2*int(p.nc.MaxPayload()), p.minBytes)
+}
+
+// nextExpiry returns the lifetime of the next pull request. A list renews its requests only once per round, so they must expire at
+// different times. Otherwise, the server could delete a message while no request is open.
+func (p *puller) nextExpiry() time.Duration {
+	expiry := p.timing.expiry
+	for _, r := range p.inFlight {
+		if p.isListed && r.id != 0 {
+			expiry = max(expiry, time.Until(r.expires)+p.timing.expiry/2)
+		}
+	}
+	return expiry
 }
 
 // stop unsubscribes and drops any buffered messages.

@@ -33,7 +33,9 @@ type Options struct {
 	// list always set this field, because only a mapping can read a list.
 	MappingIsConfigured bool
 	Kept                KeptMapping     // applies only if MappingIsConfigured is false
-	Known               stream.Position // an exporter's position, which can tell NewReader whether Stream is a list; may be zero
+	Known               stream.Position // an exporter's position, which says whether Stream is a list, and what was counted; may be zero
+	// KindsOf returns the kinds of events that a message yields. Only a list needs it. If it is nil, every message counts as part of a chat.
+	KindsOf func(*stream.Message) stream.Kinds
 
 	isListed bool // whether the stream is one of a list
 

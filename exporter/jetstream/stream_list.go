@@ -75,15 +75,15 @@ func (s *Source) IsList(ctx context.Context, subjects ...string) (bool, error) {
 		if err != nil {
 			return false, err
 		}
-		if listed != nil && !matchesNothing(subjects, listed.Subjects) {
+		if listed != nil && !matchesNothing(subjects, listed.Config.Subjects) {
 			return true, nil
 		}
 	}
 	return false, nil
 }
 
-// lookUp returns the configuration of the named stream, or nil if the NATS user cannot see such a stream.
-func (s *Source) lookUp(ctx context.Context, name string) (*jetstream.StreamConfig, error) {
+// lookUp describes the named stream. It returns nil if the NATS user cannot see such a stream.
+func (s *Source) lookUp(ctx context.Context, name string) (*jetstream.StreamInfo, error) {
 	if err := waitConnected(ctx, s.nc, s.timing.request, s.opts.Failed); err != nil {
 		return nil, err
 	}
@@ -96,7 +96,7 @@ func (s *Source) lookUp(ctx context.Context, name string) (*jetstream.StreamConf
 	}
 	switch {
 	case err == nil:
-		return &handle.CachedInfo().Config, nil
+		return handle.CachedInfo(), nil
 	case errors.Is(err, jetstream.ErrStreamNotFound), errors.Is(err, nats.ErrPermissionViolation), errors.Is(err, nats.ErrNoResponders):
 		return nil, nil
 	}

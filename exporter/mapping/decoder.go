@@ -74,6 +74,17 @@ func (d *Decoder) Decode(m *stream.Message) []Result {
 	return d.results[start:]
 }
 
+// KindsOf returns the kinds of events that a message yields. It invalidates the earlier results.
+func (d *Decoder) KindsOf(m *stream.Message) (kinds stream.Kinds) {
+	d.Reset()
+	for _, r := range d.Decode(m) {
+		if r.Reject == nil && r.Event.Kind != event.None {
+			kinds |= stream.KindsOf(r.Event.Kind)
+		}
+	}
+	return kinds
+}
+
 func (d *Decoder) decodeEvent(header map[string][]string, payload []byte) {
 	result := d.add()
 	if err := d.events.Decode(header, payload, &result.Event); err != nil {

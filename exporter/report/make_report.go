@@ -212,8 +212,9 @@ type builder struct {
 	groupStep Step
 	window    time.Duration // the rolling window for unique users
 	spans     []timetext.TimeRange
-	groups    []string              // the bots, channels or (bot, channel) pairs to group by, encoded by joinLabels
-	columns   map[string][][]string // see columnsOf
+	groups    []string                         // the bots, channels or (bot, channel) pairs to group by, encoded by joinLabels
+	columns   map[string][][]string            // see columnsOf
+	uncounted map[kpiInSpan]*collectors.Signal // see uncountedSignal
 
 	distribution *distribution // nil if no KPI needs it
 	sampleSizes  map[int]int   // for the index of a KPI in query.KPIs, the index of its denominator, if that is requested

@@ -198,6 +198,9 @@ func (b *builder) itemRows(row Row, kpi int, groups []string, item string) []Row
 			if b.result.expired.isWrong(k, s, b.window) {
 				row.missing = b.expiredEvents()
 			}
+			if uncounted := b.uncountedSignal(k, s); uncounted != nil {
+				row.missing = uncounted
+			}
 			rows = append(rows, row)
 		}
 	}
@@ -215,6 +218,8 @@ func (b *builder) number(c cell, absent float64, missing *collectors.Signal) flo
 	}
 	switch {
 	case b.result.expired.isWrong(&b.query.KPIs[c.kpi], b.query.Spans[c.span], b.window):
+		return math.NaN()
+	case b.uncountedSignal(&b.query.KPIs[c.kpi], b.query.Spans[c.span]) != nil:
 		return math.NaN()
 	case isRolling(&b.query.KPIs[c.kpi]) && b.result.windows.lacks(b.query.UserWindow, b.query.Spans[c.span]):
 		b.missingWindow = b.query.UserWindow

@@ -132,7 +132,7 @@ type Result struct {
 func (result *Result) OfSameInput() *Result {
 	return &Result{
 		Coverage: result.Coverage, Pairs: result.Pairs, file: result.file, Senders: result.Senders,
-		expired: result.expired, fromHistory: result.fromHistory, windows: result.windows,
+		expired: result.expired, list: result.list, fromHistory: result.fromHistory, windows: result.windows,
 	}
 }
 
@@ -175,7 +175,7 @@ func (result *Result) CheckCoverage(s timetext.TimeRange) error {
 	zone := s.From.Location()
 	known := timetext.TimeRange{From: result.Coverage[0].From.In(zone), To: result.Coverage[len(result.Coverage)-1].To.In(zone)}
 	if known.From.After(s.To) || known.To.Before(s.From) {
-		return &NoDataError{Period: s, Available: known, Reasons: result.list.HistoryWarnings(s.From, zone)}
+		return &NoDataError{Period: s, Available: known, Reasons: result.list.HistoryWarnings(s, zone)}
 	}
 	return nil
 }

@@ -127,5 +127,5 @@ func (r *Report) omitsExpired() bool {
 
 // hasExpired reports whether a row is unknown because events have expired, and not because its bots never send them.
 func (r *Report) hasExpired(row *Row) bool {
-	return row.unknown() && r.result.file == nil && row.missing.Events == "" && row.missing != unrecordedBucket
+	return row.unknown() && r.result.file == nil && row.missing.Events == "" && row.missing.Reason == ""
 }

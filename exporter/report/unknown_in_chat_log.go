@@ -48,8 +48,8 @@ func (l *ChatLog) reason(signals ...*collectors.Signal) string {
 	var clauses, absent, withoutColumn, notInferred []string
 	for _, s := range signals {
 		switch {
-		case s == unrecordedBucket:
-			clauses = appendNew(clauses, unrecordedReason)
+		case s.Reason != "":
+			clauses = appendNew(clauses, s.Reason)
 		case l == nil && s.Events != "":
 			absent = appendNew(absent, s.Name+" ("+s.Events+")")
 		case l == nil:

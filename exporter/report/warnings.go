@@ -26,7 +26,8 @@ func (r *Report) collectWarnings() []string {
 		r.lateStartNote(), r.earlyEndNote(), r.expiryNote(), r.holesNote(), r.lostMessagesNote(), r.stallNote(), r.forgottenUsersNote(),
 		r.otherZoneNote(), r.missingWindowNote(), r.roundingNote(), r.rejectedEventsNote(), r.clampedEventsNote(), r.partitionNote(),
 	}
-	limit := r.result.list.HistoryWarnings(r.Period.Previous(r.Period.TimeRange).From, r.Period.From.Location())
+	bothPeriods := timetext.TimeRange{From: r.Period.Previous(r.Period.TimeRange).From, To: r.Period.To}
+	limit := r.result.list.HistoryWarnings(bothPeriods, r.Period.From.Location())
 	return nonEmpty(slices.Concat(limit, list, r.result.Warnings))
 }
 

@@ -1,7 +1,6 @@
 package stream
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -14,10 +13,12 @@ var MergedCreated = time.Unix(1, 0).UTC()
 // Cursor completes a position in a merged stream, whose sequence number does not say how far each stream has been read. A Cursor is
 // never modified once it has been returned.
 type Cursor struct {
-	Parts []Part
-	First uint64 // the merged sequence number at which the history begins
-	Limit HistoryLimit
-	// GapUntil is the time, in Unix nanoseconds, before which a replaced stream may have lost messages.
+	Parts   []Part
+	Removed []Part // the streams that have left the list, and continue here if they return
+	Gaps    []Gap
+	First   uint64 // the merged sequence number at which the history begins
+	Limit   HistoryLimit
+	// GapUntil is the time, in Unix nanoseconds, before which a stream of chats has lost unread messages.
 	GapUntil int64
 	// IdleUntil is the time, in Unix nanoseconds, before which no stream had an unread message. It may be 0.
 	IdleUntil int64
@@ -38,8 +39,8 @@ type Part struct {
 	// count only if they were stored later than After.
 	Joined uint64
 	After  int64
-	// Added is the time after which the stream was added to others that had been counted without it; otherwise 0.
-	Added int64
+
+	Kinds Kinds // the kinds of events that the stream is known to yield
 }
 
 // Newest returns the time, in Unix nanoseconds, after which no message of the stream has been counted.
@@ -59,36 +60,24 @@ func (p *Part) Position(subjects []string) Position {
 	return Position{Stream: p.Stream, Created: p.Created, Subjects: subjects, Applied: Applied{Seq: p.Seq, Time: p.Time}}
 }
 
-// Clone returns a copy that may be modified.
+// Clone returns a copy whose Parts may be modified.
 func (c *Cursor) Clone() *Cursor {
 	clone := *c
 	clone.Parts = slices.Clone(c.Parts)
 	return &clone
 }
 
-// HistoryLimit names the stream because of which the older messages of the other streams are not counted. It is zero if there is none.
-type HistoryLimit struct {
-	Stream string
-	Since  int64 // when the history begins, in Unix nanoseconds
-}
-
-// HistoryWarnings names the streams because of which messages since from are not counted. The Cursor may be nil.
-func (c *Cursor) HistoryWarnings(from time.Time, zone *time.Location) (warnings []string) {
+// Find returns the position in a listed or removed stream, or nil. The Cursor may be nil.
+func (c *Cursor) Find(name string) *Part {
 	if c == nil {
 		return nil
 	}
-	warn := func(name string, since int64, format string) {
-		if t := time.Unix(0, since); since != 0 && from.Before(t) {
-			warnings = append(warnings, fmt.Sprintf(format, name, t.In(zone).Format("2006-01-02 15:04 MST")))
+	for _, part := range slices.Concat(c.Parts, c.Removed) {
+		if part.Stream == name {
+			return &part
 		}
 	}
-	warn(c.Limit.Stream, c.Limit.Since, "The history begins on %[2]s, because stream %[1]s does not reach back further. "+
-		"The older messages of the other streams are not counted.")
-	for _, part := range c.Parts {
-		warn(part.Stream, part.Added, "Stream %s was added to the list after %s. For the time in which it was not listed, KPIs that "+
-			"need its messages are wrong, such as a help desk's missed handovers.")
-	}
-	return warnings
+	return nil
 }
 
 // SplitList returns the sorted names in a list of streams.

@@ -33,7 +33,7 @@ type Applied struct {
 	Count uint64 // messages applied up to and including this message; strictly increasing, but may skip values
 	Time  int64  // when the broker stored the message, in Unix nanoseconds
 	Hash  uint64 // xxHash of the payload; 0 if loaded from checkpoint format 1, which has no comparable hash
-	// Cursor is set if several streams are merged. It also outlasts a change to one of these streams, until the next message.
+	// Cursor is set if several streams are merged. After a change to one of these streams, it still describes the others.
 	Cursor *Cursor
 }
 

@@ -136,13 +136,16 @@ type Mismatch struct {
 // FieldStreams is the value of Mismatch.Field after the user has changed a list of streams. The engine always resumes then.
 const FieldStreams = "streams"
 
+// StartOverAdvice tells users how to go on with a stream that is unrelated to the counted stream.
+const StartOverAdvice = "restart with --on-stream-mismatch=rebase (keep the totals) or reset (discard them); " +
+	"to count another stream separately, such as after a trial, use an empty --storage.path"
+
 func (m *Mismatch) Error() string {
 	if m.Details != "" {
 		return fmt.Sprintf("stream does not match the checkpoint (%s): %s; see deploy/docs/how-to/recovery.md", m.Field, m.Details)
 	}
 	subject := m.Field
-	remedy := "restore the original stream, or restart with --on-stream-mismatch=rebase (keep the totals) or reset (discard them); " +
-		"to count another stream separately, such as after a trial, use an empty --storage.path"
+	remedy := "restore the original stream, or " + StartOverAdvice
 	switch m.Field {
 	case "created":
 		subject = "its creation time"

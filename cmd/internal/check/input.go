@@ -13,6 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/util/console"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // checkFile checks a file of traces, a chat log or a file of events. It shows the progress if standard error is a terminal.
@@ -62,7 +63,7 @@ func explainMissingMessages(ctx context.Context, nc *nats.Conn, o jetstream.Opti
 		return nil // The check itself has succeeded, so a failure only costs the warnings.
 	}
 	info, _ := source.Check(ctx, stream.Position{})
-	return append(warnings, info.Cursor.HistoryWarnings(time.Time{}, zone)...)
+	return append(warnings, info.Cursor.HistoryWarnings(timetext.TimeRange{}, zone)...)
 }
 
 // lineEraser removes the progress bar from a terminal before each line of output.

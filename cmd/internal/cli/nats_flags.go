@@ -10,6 +10,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 )
 
 // NATSFlags configure the NATS connection and select the stream and the subjects to read.
@@ -99,6 +100,7 @@ func (f *NATSFlags) SubjectsAreSet() bool { return f.subjectsAreSet() }
 func (f *NATSFlags) SourceOptionsFor(cfg config.Config) (jetstream.Options, error) {
 	o, err := f.SourceOptions()
 	o.MappingIsConfigured = cfg.Mapping != nil
+	o.KindsOf = mapping.NewDecoder(cfg.Mapping, cfg.Events).KindsOf
 	if o.MappingIsConfigured && !f.subjectsAreSet() {
 		o.Subjects = f.storedSubjects
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -60,6 +61,8 @@ func (d *daemon) connect(ctx context.Context, eng *engine.Engine, fail func(erro
 func (d *daemon) newSource(nc *nats.Conn, eng *engine.Engine, store *storage.Store) (*jetstream.Source, error) {
 	d.source.Logger = d.log.Logger
 	d.source.Report = d.reportFunc(eng)
+	cfg := eng.ConfiguredSettings() // has the kept mapping, if any
+	d.source.KindsOf = mapping.NewDecoder(cfg.Mapping, cfg.Events).KindsOf
 	d.source.MaxEventSize = d.cfg.Events.MaxSize
 	d.source.Applied = d.savedFlags
 	d.source.StaleConsumer = store.Consumer()

@@ -1,6 +1,7 @@
 package count
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -45,7 +46,7 @@ type StreamResult struct {
 	Opened      time.Time      // when the stream was first opened
 	Expired     bool           // the stream no longer has its oldest messages
 	HasMessages bool           // on any subject
-	Start       *stream.Cursor // where the history begins; nil for a single stream
+	List        *stream.Cursor // says which times the streams cover; nil for a single stream
 	Dated       DatedRejections
 	Traces      []tracesummary.Report // the findings about traces, as of the last message
 }
@@ -78,6 +79,7 @@ func Stream(ctx context.Context, cfg config.Config, set *collectors.Set, source 
 		var tooLarge *TooLargeError
 		switch {
 		case err == nil:
+			s.result.List = cmp.Or(s.position.Cursor, s.result.List) // knows more about the kinds of events
 			s.result.Traces = s.traces.Reports(time.Unix(0, set.Clock()))
 			return s.result, nil
 		case ctx.Err() != nil:
@@ -128,7 +130,7 @@ type streamReader struct {
 
 // begin records the state of the stream when it is first opened.
 func (s *streamReader) begin(now time.Time, info stream.Info) {
-	s.result = StreamResult{Opened: now, Expired: info.First > 1, Start: info.Cursor, Dated: DatedRejections{}}
+	s.result = StreamResult{Opened: now, Expired: info.First > 1, List: info.Cursor, Dated: DatedRejections{}}
 	s.result.HasMessages = info.Last >= max(1, info.First)
 	s.position.Stream = info.Name
 	s.position.Created = info.Created

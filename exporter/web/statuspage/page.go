@@ -22,6 +22,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/watcher"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 //go:embed page.html
@@ -130,7 +131,7 @@ func (p *Page) HTML(w io.Writer, status engine.Status, kpis []metric.Family) err
 	if until, ok := status.StalledUntil(data.Now); ok {
 		data.StalledUntil = until.UTC().Format(time.DateTime)
 	}
-	data.HistoryWarnings = status.Position.Cursor.HistoryWarnings(data.Now.AddDate(0, 0, -14), time.UTC)
+	data.HistoryWarnings = status.Position.Cursor.HistoryWarnings(timetext.TimeRange{From: data.Now.AddDate(0, 0, -14)}, time.UTC)
 	data.suggestCommands(o)
 	if status.ServesKPIs() {
 		data.Rejects = p.engine.Rejects()
