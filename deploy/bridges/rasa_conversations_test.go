@@ -139,6 +139,10 @@ func TestRasaTopicIsTheFlowThatTheUserAskedFor(t *testing.T) {
 		{"a question ends the last pattern", [][]object{
 			ask("balance", ""), then(rasaDone("balance"), rasaUser("Text"), rasaDone("pattern_completed"), rasaFlow("block_card", "", "")),
 		}, "block_card"},
+		{"the user asks whether it is a bot", [][]object{ask("balance", "regular"), ask("bot_challenge", "regular")}, "balance"},
+		{"the bot cannot handle the last request", [][]object{ask("balance", "regular"), ask("cannot_handle", "regular")}, "balance"},
+		{"the last request is out of scope", [][]object{ask("balance", "regular"), ask("out_of_scope_flow", "regular")}, "balance"},
+		{"a subject is named like small talk", [][]object{ask("balance", "regular"), ask("challenge_payment", "regular")}, "challenge_payment"},
 		{"a goodbye has another name", [][]object{ask("balance", "regular"), ask("say_bye", "regular")}, "balance"},
 		{"a new session begins with a link", [][]object{
 			ask("balance", "regular"), then(object{"event": "session_started"}, rasaFlow("renewal", "link", "")),

@@ -69,7 +69,7 @@ pipeline:
 
             # A chat keeps its last topic, so small talk or a request for a human agent would hide the real subject. These
             # regular expressions name the flows that come before the subject, and those that come after it.
-            let opening = "^(" + $greetings + "|(main_)?menu|chitchat|small_?talk|pattern_.*)(_flow)?$"
+            let opening = "^(" + $greetings + "|(main_)?menu|chitchat|small_?talk|bot_challenge|cannot_handle|out_of_scope|pattern_.*)(_flow)?$"
             let closing = "^(thanks|thank_you|(.*_)?((good)?bye|hand(off|over))|pattern_(chitchat|completed|customer_satisfaction))(_flow)?$"
             # A preliminary flow is the subject, unless it links to a flow other than a follow-up.
             let follow_up = "feedback|survey|csat|(^|_)rating|^rate_|anything_else"
