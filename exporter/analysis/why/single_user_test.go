@@ -1,6 +1,7 @@
 package why
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -51,6 +52,7 @@ func TestNoUserIsNamedWithoutCausingTheRise(t *testing.T) {
 		"the user has always failed": calmReplies + "0-10 200 user=mailer ask fallback",
 		"all chats have one ID":      "\n0-8 400 user=api ask reply\n8-10 100 user=api ask fallback",
 		"one chat fails many times":  calmReplies + "9-10 1 ask fallback fallback fallback fallback fallback fallback fallback fallback fallback",
+		"a few long chats fail":      calmReplies + "8-10 7 user=tester" + strings.Repeat(" ask fallback", 20),
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, a := explainExample(t, "Fallback rate --from=8"+traffic)
@@ -59,6 +61,23 @@ func TestNoUserIsNamedWithoutCausingTheRise(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestMostFailingUserIsChosenByFailedChats(t *testing.T) {
+	const tester, mailer = 1, 2
+	var cases []judgedCase
+	addChats := func(user uint64, chats, failuresPerChat int) {
+		for range chats {
+			chat := &origin{User: user}
+			for range failuresPerChat {
+				cases = append(cases, judgedCase{origin: chat, bad: true})
+			}
+		}
+	}
+	addChats(tester, minCases-1, 10)
+	assert.Zero(t, mostFailingUser(cases), "the tester has many failures, but too few chats")
+	addChats(mailer, minCases, 1)
+	assert.Equal(t, uint64(mailer), mostFailingUser(cases))
 }
 
 func TestOneUserHidesNoOtherCause(t *testing.T) {
