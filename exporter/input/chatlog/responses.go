@@ -11,7 +11,10 @@ import (
 
 // envelopeWords occur in the names of IDs that belong to an API response or to its owner, rather than to a chat.
 var envelopeWords = strings.Fields("request reqid response trace correlation meta page paging pagination cursor first last next prev " +
-	"export batch job query account tenant org workspace project appid botid")
+	"export batch job query account tenant org workspace project appid botid assistantid agentid")
+
+// fewResponses is the number of responses that any chat can fill.
+const fewResponses = 3
 
 // responsesAreChats reports whether each API response is a chat rather than a page of rows, given a preview in both forms.
 func (o Options) responsesAreChats(pageRows, chatRows *rows.Reader) bool {
@@ -31,7 +34,7 @@ func (o Options) responsesAreChats(pageRows, chatRows *rows.Reader) bool {
 	if !chats.given[colChat] {
 		id = cmp.Or(id, chats.column(colUser))
 	}
-	return id != nil && slices.ContainsFunc(chats.columns, mayIdentifyList) && !chats.mixesChats(id, pages)
+	return id != nil && slices.ContainsFunc(chats.columns, chats.mayIdentifyList) && !chats.mixesChats(id, pages)
 }
 
 // givenColumns returns the columns that the options name.
@@ -50,14 +53,26 @@ func (l *layout) givenColumns() (columns []*column) {
 }
 
 // mayIdentifyList reports whether c has an ID that makes a list of messages a chat.
-func mayIdentifyList(c *column) bool {
+func (l *layout) mayIdentifyList(c *column) bool {
 	if !c.outer || !hasIDs(c) || c.mostly(isBoolWord) {
 		return false
 	}
+	if chatNames.has(c) {
+		return true
+	}
 	name := c.keys[0]
 	describesEnvelope := slices.ContainsFunc(envelopeWords, func(word string) bool { return strings.Contains(name, word) })
-	return chatNames.has(c) || strings.HasSuffix(name, "id") && !describesEnvelope
+	if describesEnvelope || !strings.HasSuffix(name, "id") {
+		return false
+	}
+	// An ID of unknown meaning belongs to a bot, a flow or the like if a few values cover many responses each.
+	isKnown := c.name == "chat.id" || userNames.has(c)
+	values := c.distinct()
+	return isKnown || l.lookUp(rows.ChatNumber).distinct() <= values*max(values, fewResponses)
 }
+
+// distinct returns the number of different values of c in the sample.
+func (c *column) distinct() int { return len(slices.Compact(slices.Sorted(slices.Values(c.values)))) }
 
 // responseIDs returns the ID that tells the most responses apart, or their numbers if every ID is missing somewhere. It returns no
 // column for the user's ID, because a user's history has several chats.
@@ -65,9 +80,9 @@ func (l *layout) responseIDs() []*column {
 	best := l.lookUp(rows.ChatNumber)
 	most := 0
 	for _, c := range l.columns {
-		distinct := len(slices.Compact(slices.Sorted(slices.Values(c.values))))
+		distinct := c.distinct()
 		winsTie := distinct == most && userNames.has(best)
-		if mayIdentifyList(c) && len(c.values) == len(l.sample) && (distinct > most || winsTie) {
+		if l.mayIdentifyList(c) && len(c.values) == len(l.sample) && (distinct > most || winsTie) {
 			best = c
 			most = distinct
 		}

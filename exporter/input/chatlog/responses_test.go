@@ -133,6 +133,35 @@ func TestResponsesThatCouldBeChatsOrPages(t *testing.T) {
 	}
 }
 
+func TestOnlyAChatsOwnIDJoinsResponses(t *testing.T) {
+	for name, test := range map[string]struct {
+		key                      string
+		responses, values, chats int
+	}{
+		"one assistant":                     {"assistant_id", 40, 1, 40},
+		"one assistant with two chats":      {"assistant_id", 2, 1, 2},
+		"many agents":                       {"agentId", 40, 20, 40},
+		"one unknown owner":                 {"deployment_id", 4, 1, 4},
+		"a few unknown owners":              {"flow_id", 40, 6, 40},
+		"one unfamiliar chat":               {"ucid", 3, 1, 1},
+		"unfamiliar chats that alternate":   {"ucid", 49, 7, 7},
+		"one long chat that is named so":    {"ticket_id", 40, 1, 1},
+		"one long chat that has a plain ID": {"id", 40, 1, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var text strings.Builder
+			for i := range test.responses {
+				fmt.Fprintf(&text, `{"result":{%q:"v%d","data":[%s]}}`+"\n", test.key, i%test.values, exchange("", 60*i))
+			}
+			chats := map[string]bool{}
+			for _, e := range eventsOf(t, readText(t, text.String())) {
+				chats[e.Chat] = true
+			}
+			require.Len(t, chats, test.chats)
+		})
+	}
+}
+
 func TestAResponseThatResemblesAPageGetsAWarning(t *testing.T) {
 	const hour = 3600
 	long := strings.Repeat(exchange("", 0)+",", minQuestionsPerPage) + exchange("", 2)
