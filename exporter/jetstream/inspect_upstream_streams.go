@@ -18,6 +18,9 @@ const (
 	// silent. Heartbeats normally arrive every few seconds.
 	originSilence = 30 * time.Second
 	maxOrigins    = 16 // maximum number of upstream streams queried per inspection
+	// skipWarning is how long skipped messages are reported after copying has resumed. Nothing can
+	// recover them, so the warning only needs to last long enough for an alert.
+	skipWarning = time.Hour
 )
 
 // origin holds the last known state of an upstream stream, from which the exporter's stream copies
@@ -27,14 +30,23 @@ const (
 // over. A mirror keeps waiting for the next sequence number of the old stream, and misses all new
 // messages below that number. A stream with sources can do the same. NATS 2.15 restarts the source,
 // but with opt_start_time, it skips the messages that are older than the newest copy from any source.
+// A stream that is restored from a backup has a new creation time too, but keeps its sequence numbers.
 type origin struct {
 	config       *jetstream.StreamConfig // nil until a query succeeds
 	created      time.Time
-	recreated    bool   // whether the upstream stream is known to have been recreated
+	recreated    bool   // whether the upstream stream was recreated while this process was running
+	restored     bool   // whether the upstream stream has had messages from before its creation
+	copies       copies // only for a stream with sources
 	problem      string // finding of the last query that was answered; empty if there is none
 	silentChecks int    // consecutive inspections without a recent heartbeat
 	denied       bool   // whether the server reported that the query is not permitted
 	reconnects   uint64 // the connection's reconnect count at the last query
+}
+
+// copies describes a source's copies around the time at which its upstream stream was created.
+type copies struct {
+	lastOld, firstNew uint64    // upstream sequence numbers of the copies before and after that time; 0 if there is none
+	resumed           time.Time // when firstNew was copied
 }
 
 // These errors say why an upstream stream was not checked. They complete a sentence in the advice.
@@ -117,23 +129,28 @@ func (s *Source) inspectOrigin(ctx context.Context, current *leaderInfo, info *j
 		known.silentChecks = 0
 	}
 	upstream, err := s.queryOrigin(ctx, known, info)
-	firstAnswer := upstream != nil && known.created.IsZero()
-	if firstAnswer && current.Mirror == nil && current.Created.Before(upstream.Created) {
-		// The upstream stream may have been recreated before this process started.
-		known.recreated, err = s.hasCopyOlderThan(ctx, upstream)
+	switch {
+	case upstream == nil:
+		problem = "it no longer exists"
+	case current.Mirror != nil:
+		known.update(upstream)
+		problem = known.mirrorProblem(current, upstream, at)
+	default:
+		known.update(upstream)
+		problem, err = s.inspectCopies(ctx, current, info, upstream)
 	}
 	if err == nil {
-		known.update(current, upstream, at)
+		known.problem = problem
 	}
 	switch {
 	case known.problem != "":
-		problem = known.problem
+		return known.problem, err
 	case info.Error != nil:
-		problem = info.Error.Error()
+		return info.Error.Error(), err
 	case known.silentChecks > 1:
-		problem = "it is not responding"
+		return "it is not responding", err
 	}
-	return problem, err
+	return "", err
 }
 
 // queryOrigin returns information about an upstream stream, or nil if that stream does not exist.
@@ -165,59 +182,109 @@ func (s *Source) queryOrigin(ctx context.Context, known *origin, info *jetstream
 	return nil, errOriginNoAnswer
 }
 
-// hasCopyOlderThan reports whether the stream's sources copied a message from an earlier stream with
-// the same name as upstream. Creation times alone cannot tell, because a new stream may have been
-// added to the sources later. The function checks the first message on each of upstream's subjects.
-func (s *Source) hasCopyOlderThan(ctx context.Context, upstream *jetstream.StreamInfo) (bool, error) {
-	ctx, cancel := context.WithTimeout(ctx, s.timing.origin)
+// inspectCopies describes the messages that a source has skipped since its upstream stream was created, or returns "".
+func (s *Source) inspectCopies(ctx context.Context, current *leaderInfo, info *jetstream.StreamSourceInfo,
+	upstream *jetstream.StreamInfo) (problem string, err error) {
+	if !current.Created.Before(upstream.Created) || upstream.State.LastTime.Before(upstream.Created) {
+		return "", nil // the upstream stream is the original, or has no new messages
+	}
+	source := &jetstream.StreamSource{Name: info.Name, FilterSubject: info.FilterSubject, SubjectTransforms: info.SubjectTransforms}
+	config := jetstream.StreamConfig{Sources: []*jetstream.StreamSource{source}, SubjectTransform: current.Config.SubjectTransform}
+	subjects := possibleSubjects(&config, s.originConfig)
+	known := s.origins[info.Name]
+	if known.copies.firstNew == 0 {
+		if known.copies, err = s.findCopies(ctx, current, upstream, subjects); err != nil {
+			return "", err
+		}
+	}
+	found := known.copies
+	if found.firstNew == 0 && (found.lastOld != 0 || known.recreated) {
+		return "it was recreated, and NATS has not copied its new messages; if this lasts, recreate the stream that copies it, " +
+			"with the current time as every source's opt_start_time, and restart the exporter once with --on-stream-mismatch=rebase", nil
+	}
+	next := upstream.State.FirstSeq
+	if known.restored {
+		next = found.lastOld + 1
+	}
+	isUnfiltered := coversAll(subjects, StoredSubjects(&upstream.Config))
+	isRecent := time.Since(found.resumed) < skipWarning
+	if found.lastOld != 0 && found.firstNew > next && isUnfiltered && isRecent {
+		return fmt.Sprintf("it was recreated, and NATS skipped its messages %d to %d before it resumed copying", next, found.firstNew-1), nil
+	}
+	return "", nil
+}
+
+// findCopies bisects the stream on each subject for the copies that are closest to the creation of upstream.
+func (s *Source) findCopies(ctx context.Context, current *leaderInfo, upstream *jetstream.StreamInfo, subjects []string) (copies, error) {
+	ctx, cancel := context.WithTimeout(ctx, s.timing.request)
 	defer cancel()
 	handle, err := s.js.Stream(ctx, s.opts.Stream)
 	if err != nil {
-		return false, errOriginNoAnswer
+		return copies{}, errOriginNoAnswer
 	}
-	for _, subject := range upstream.Config.Subjects {
-		first, err := handle.GetMsg(ctx, 1, jetstream.WithGetMsgSubject(subject))
-		if errors.Is(err, jetstream.ErrMsgNotFound) {
-			continue
-		}
-		if err != nil {
-			return false, errOriginNoAnswer
-		}
-		copiedFrom, _, _ := strings.Cut(first.Header.Get("Nats-Stream-Source"), " ")
-		if copiedFrom == upstream.Config.Name && first.Time.Before(upstream.Created) {
-			return true, nil
+	var found copies
+	for _, subject := range subjects {
+		for low, high := uint64(1), current.State.LastSeq+1; low <= high; {
+			middle := low + (high-low)/2
+			m, err := handle.GetMsg(ctx, middle, jetstream.WithGetMsgSubject(subject))
+			switch {
+			case errors.Is(err, jetstream.ErrMsgNotFound):
+				high = middle - 1
+			case err != nil:
+				return copies{}, errOriginNoAnswer
+			case m.Time.Before(upstream.Created):
+				low = m.Sequence + 1
+				found.add(m, upstream)
+			default:
+				high = middle - 1
+				found.add(m, upstream)
+			}
 		}
 	}
-	return false, nil
+	return found, nil
 }
 
-// update records the answer to a query, which is nil if the upstream stream does not exist.
-func (o *origin) update(current *leaderInfo, upstream *jetstream.StreamInfo, at stream.Position) {
-	if upstream == nil {
-		o.problem = "it no longer exists"
-		return
+// add records a message if it was copied from a stream with the name of upstream.
+func (c *copies) add(m *jetstream.RawStreamMsg, upstream *jetstream.StreamInfo) {
+	var name string
+	var seq uint64
+	_, err := fmt.Sscan(m.Header.Get("Nats-Stream-Source"), &name, &seq)
+	switch {
+	case err != nil || name != upstream.Config.Name:
+	case m.Time.Before(upstream.Created):
+		c.lastOld = max(c.lastOld, seq)
+	case c.firstNew == 0 || seq < c.firstNew:
+		c.firstNew = seq
+		c.resumed = m.Time
 	}
+}
+
+// update records the answer to a query.
+func (o *origin) update(upstream *jetstream.StreamInfo) {
 	if !o.created.IsZero() && !o.created.Equal(upstream.Created) {
 		o.recreated = true
+		o.restored = false
+		o.copies = copies{}
+	}
+	if upstream.State.Msgs > 0 && upstream.State.FirstTime.Before(upstream.Created) {
+		o.restored = true
 	}
 	o.created = upstream.Created
 	o.config = &upstream.Config
-	o.problem = ""
+}
+
+// mirrorProblem describes why a mirror skips messages of the upstream stream, or returns "".
+func (o *origin) mirrorProblem(current *leaderInfo, upstream *jetstream.StreamInfo, at stream.Position) string {
 	recreatedAfterCopy := o.recreated && current.Created.Before(upstream.Created)
-	if current.Mirror == nil {
-		if recreatedAfterCopy {
-			o.problem = "it was recreated, so NATS may skip its messages; recreate the stream that copies it, " +
-				"with the current time as every source's opt_start_time, and restart the exporter once with --on-stream-mismatch=rebase"
-		}
-		return
-	}
+	startsOver := recreatedAfterCopy || predatesOrigin(current, upstream, at)
 	switch {
-	case recreatedAfterCopy || predatesOrigin(current, upstream, at):
-		o.problem = "it was recreated, so the mirror skips its messages up to the last sequence number copied from the old stream; " +
+	case startsOver && !o.restored:
+		return "it was recreated, so the mirror skips its messages up to the last sequence number copied from the old stream; " +
 			"recreate the mirror too"
 	case upstream.State.LastSeq < current.State.LastSeq:
-		o.problem = "it has lost its newest messages, so the mirror skips new messages that reuse their sequence numbers"
+		return "it has lost its newest messages, so the mirror skips new messages that reuse their sequence numbers"
 	}
+	return ""
 }
 
 // predatesOrigin reports whether a mirror's upstream stream must have been recreated. A mirror

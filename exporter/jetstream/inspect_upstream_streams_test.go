@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -12,7 +14,9 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -89,14 +93,14 @@ func TestViolationIsAttributedOnlyToItsSubject(t *testing.T) {
 	require.Error(t, newViolation(nc, nil, forbidden))
 }
 
-func TestOriginProblemFollowsFromTimesAndSequences(t *testing.T) {
+func TestMirrorProblemFollowsFromTimesAndSequences(t *testing.T) {
 	t.Parallel()
 	const recreated, lost, none = "^it was recreated", "^it has lost", "^$"
 	// Times are seconds. The upstream stream was created at 50, and its last message is number 9.
 	for name, c := range map[string]struct {
 		seenCreated, mirrorCreated, first, counted int64
 		last                                       uint64
-		sources                                    bool
+		restored                                   bool
 		want                                       string
 	}{
 		"in step": {seenCreated: 50, first: 50, counted: 50, last: 9, want: none},
@@ -106,27 +110,27 @@ func TestOriginProblemFollowsFromTimesAndSequences(t *testing.T) {
 		"creation time changed":                      {seenCreated: 10, mirrorCreated: 49, want: recreated},
 		"mirror was recreated too":                   {seenCreated: 10, mirrorCreated: 51, want: none},
 		"mirror is ahead":                            {first: 60, last: 10, want: lost},
-		"creation time of a source changed":          {seenCreated: 10, mirrorCreated: 49, sources: true, want: recreated},
-		"stream with sources was recreated too":      {seenCreated: 10, mirrorCreated: 51, sources: true, want: none},
-		"other sources have more and older messages": {first: 49, counted: 49, last: 10, sources: true, want: none},
+		"origin was restored":                        {seenCreated: 10, mirrorCreated: 20, first: 30, counted: 40, last: 9, restored: true, want: none},
+		"backup lacks the newest messages":           {seenCreated: 10, mirrorCreated: 20, first: 30, last: 10, restored: true, want: lost},
 	} {
-		o := origin{problem: "outdated"}
+		o := origin{}
 		if c.seenCreated > 0 {
 			o.created = time.Unix(c.seenCreated, 0)
 		}
 		current := &jetstream.StreamInfo{Created: time.Unix(c.mirrorCreated, 0), State: jetstream.StreamState{
 			Msgs: min(c.last, 1), LastSeq: c.last, FirstTime: time.Unix(c.first, 0), LastTime: time.Unix(99, 0),
 		}}
-		if !c.sources {
-			current.Mirror = &jetstream.StreamSourceInfo{}
-		}
 		var at stream.Position
 		if c.counted > 0 {
 			at.Applied = stream.Applied{Seq: 1, Time: time.Unix(c.counted, 0).UnixNano()}
 		}
 		upstream := &jetstream.StreamInfo{Created: time.Unix(50, 0), State: jetstream.StreamState{LastSeq: 9}}
-		o.update(&leaderInfo{StreamInfo: current}, upstream, at)
-		require.Regexp(t, c.want, o.problem, name)
+		if c.restored {
+			upstream.State.Msgs = 5
+			upstream.State.FirstTime = time.Unix(35, 0)
+		}
+		o.update(upstream)
+		require.Regexp(t, c.want, o.mirrorProblem(&leaderInfo{StreamInfo: current}, upstream, at), name)
 		require.Equal(t, upstream.Created, o.created, name)
 	}
 }
@@ -152,56 +156,199 @@ func createCombined(t *testing.T, nc *nats.Conn, origins ...string) jetstream.St
 	})
 }
 
-// recreateSource creates the test stream with the source DESK, copies a message, and recreates DESK.
-// It returns the check function of a Source that has inspected the old DESK.
-func recreateSource(t *testing.T, nc *nats.Conn) (check func() Report) {
-	t.Helper()
-	createOrigin(t, nc, "DESK", "desk.unused", "desk.tickets.>")
-	combined := createCombined(t, nc, "DESK")
-	store(t, nc, "desk.tickets.1", "old")
-	waitLastSeq(t, combined, 1)
-	check, _ = openWithReports(t, newSource(t, nc), stream.Position{})
-	require.Empty(t, reasons(check(), "origin"))
-	require.NoError(t, api(t, nc).DeleteStream(t.Context(), "DESK"))
-	createOrigin(t, nc, "DESK", "desk.unused", "desk.tickets.>")
-	return check
+// copiedDesk is a server on which the test stream has copied three messages from the origin DESK, and none from ASSISTANT.
+type copiedDesk struct {
+	t        *testing.T
+	server   *natstest.Server
+	nc       *nats.Conn
+	combined jetstream.Stream
+	running  func() Report // checks with a Source that has inspected the original DESK
 }
 
-func TestRecreatedSourceIsReportedUntilTheCopyIsRecreated(t *testing.T) {
+var deskSubjects = []string{"desk.unused", "desk.tickets.>", "desk.agents.>"}
+
+func copyDesk(t *testing.T, change ...func(*jetstream.StreamSource)) *copiedDesk {
+	t.Helper()
+	d := &copiedDesk{t: t, server: natstest.Start(t)}
+	d.nc = client(t, d.server)
+	createOrigin(t, d.nc, "ASSISTANT", "assistant")
+	createOrigin(t, d.nc, "DESK", deskSubjects...)
+	now := time.Now()
+	desk := &jetstream.StreamSource{Name: "DESK", OptStartTime: &now}
+	for _, f := range change {
+		f(desk)
+	}
+	d.combined = create(t, d.nc, func(c *jetstream.StreamConfig) {
+		c.Subjects = nil
+		c.Sources = []*jetstream.StreamSource{desk, {Name: "ASSISTANT", OptStartTime: &now}}
+	})
+	for range 3 {
+		store(t, d.nc, "desk.tickets.1", "old")
+	}
+	waitLastSeq(t, d.combined, 3)
+	d.running, _ = openWithReports(t, newSource(t, d.nc), stream.Position{})
+	require.Empty(t, recreation(d.running()))
+	return d
+}
+
+func (d *copiedDesk) recreate() {
+	d.t.Helper()
+	require.NoError(d.t, api(d.t, d.nc).DeleteStream(d.t.Context(), "DESK"))
+	createOrigin(d.t, d.nc, "DESK", deskSubjects...)
+}
+
+// restore replaces DESK with a backup, which has the same messages and stored times.
+func (d *copiedDesk) restore() {
+	d.t.Helper()
+	js := api(d.t, d.nc)
+	desk, err := js.Stream(d.t.Context(), "DESK")
+	require.NoError(d.t, err)
+	var backup []embedded.Message
+	for seq := range desk.CachedInfo().State.LastSeq {
+		m, err := desk.GetMsg(d.t.Context(), seq+1)
+		require.NoError(d.t, err)
+		backup = append(backup, embedded.Message{Subject: m.Subject, Stored: m.Time, Data: m.Data})
+	}
+	require.NoError(d.t, js.DeleteStream(d.t.Context(), "DESK"))
+	proctest.Until(d.t, "the files of the deleted stream no longer prevent the restore", func() bool {
+		err = d.server.Restore(d.t.Context(), desk.CachedInfo().Config, slices.Values(backup))
+		return err == nil
+	}, func() string { return err.Error() })
+}
+
+// skipTwo stores two messages in a replaced DESK. NATS never copies them, because it resumes after the next copy from ASSISTANT.
+func (d *copiedDesk) skipTwo() {
+	d.t.Helper()
+	store(d.t, d.nc, "desk.tickets.1", "skipped")
+	store(d.t, d.nc, "desk.tickets.1", "skipped")
+	store(d.t, d.nc, "assistant", "copied")
+	waitLastSeq(d.t, d.combined, 4)
+}
+
+// resume stores a message on each subject, and waits until the copy has the last sequence number. The restart spares NATS the wait
+// for missing heartbeats.
+func (d *copiedDesk) resume(last uint64, subjects ...string) {
+	d.t.Helper()
+	reconnects := d.nc.Stats().Reconnects
+	d.server.Restart()
+	proctest.Until(d.t, "the client has reconnected", func() bool { return d.nc.Stats().Reconnects > reconnects }, nil)
+	waitReachable(d.t, d.nc)
+	for _, subject := range subjects {
+		store(d.t, d.nc, subject, "new")
+	}
+	waitLastSeq(d.t, d.combined, last)
+}
+
+// recreation returns the warning about a recreated origin. It omits the other warnings, which appear while NATS connects a source.
+func recreation(r Report) string {
+	for _, reason := range reasonList(r, "origin") {
+		if strings.Contains(reason, "it was recreated") {
+			return reason
+		}
+	}
+	return ""
+}
+
+// requireProblem checks the warning of the running exporter and of a new one.
+func (d *copiedDesk) requireProblem(want string) {
+	d.t.Helper()
+	require.Equal(d.t, want, recreation(d.running()))
+	restarted, _ := openWithReports(d.t, newSource(d.t, d.nc), stream.Position{})
+	require.Equal(d.t, want, recreation(restarted()), "after a restart of the exporter")
+	require.Equal(d.t, want, recreation(restarted()), "at the next inspection")
+}
+
+const deskIsNotCopied = "upstream stream DESK: it was recreated, and NATS has not copied its new messages; if this lasts, " +
+	"recreate the stream that copies it, with the current time as every source's opt_start_time, " +
+	"and restart the exporter once with --on-stream-mismatch=rebase"
+
+func TestUncopiedSourceIsReportedUntilTheCopyIsRecreated(t *testing.T) {
 	t.Parallel()
-	const want = "upstream stream DESK: it was recreated, so NATS may skip its messages; recreate the stream that copies it, " +
-		"with the current time as every source's opt_start_time, and restart the exporter once with --on-stream-mismatch=rebase"
-	nc := client(t, natstest.Start(t))
-	running := recreateSource(t, nc)
-	require.Equal(t, want, reasons(running(), "origin"))
+	d := copyDesk(t)
+	d.recreate()
+	require.Empty(t, recreation(d.running()), "an empty origin has lost nothing")
+	d.skipTwo()
+	d.requireProblem(deskIsNotCopied)
 
-	restarted, _ := openWithReports(t, newSource(t, nc), stream.Position{})
-	require.Equal(t, want, reasons(restarted(), "origin"), "after a restart of the exporter")
-	require.Equal(t, want, reasons(restarted(), "origin"), "at the next inspection")
-
-	require.NoError(t, api(t, nc).DeleteStream(t.Context(), streamName))
-	combined := createCombined(t, nc, "DESK")
-	store(t, nc, "desk.tickets.1", "new")
+	require.NoError(t, api(t, d.nc).DeleteStream(t.Context(), streamName))
+	combined := createCombined(t, d.nc, "DESK")
+	store(t, d.nc, "desk.tickets.1", "new")
 	waitLastSeq(t, combined, 1)
-	repaired, _ := openWithReports(t, newSource(t, nc), stream.Position{})
+	repaired, _ := openWithReports(t, newSource(t, d.nc), stream.Position{})
 	require.Empty(t, reasons(repaired(), "origin"))
+}
+
+func TestReplacedSourceIsReportedOnlyIfMessagesAreMissing(t *testing.T) {
+	testutil.Slow(t)
+	t.Parallel()
+	const skipped = "upstream stream DESK: it was recreated, and NATS skipped its messages %d to %d before it resumed copying"
+	for name, c := range map[string]struct {
+		replace      func(*copiedDesk)
+		firstSkipped int
+	}{
+		"recreated": {(*copiedDesk).recreate, 1},
+		"restored":  {(*copiedDesk).restore, 4},
+	} {
+		t.Run(name+" without a loss", func(t *testing.T) {
+			t.Parallel()
+			d := copyDesk(t)
+			c.replace(d)
+			d.resume(5, "desk.agents.1", "desk.tickets.1")
+			d.requireProblem("")
+		})
+		t.Run(name+" with a loss", func(t *testing.T) {
+			t.Parallel()
+			d := copyDesk(t)
+			c.replace(d)
+			d.skipTwo()
+			d.requireProblem(deskIsNotCopied)
+			d.resume(6, "desk.agents.1", "desk.tickets.1")
+			d.requireProblem(fmt.Sprintf(skipped, c.firstSkipped, c.firstSkipped+1))
+
+			source := newSource(t, d.nc)
+			check, _ := openWithReports(t, source, stream.Position{})
+			source.origins["DESK"].copies.resumed = time.Now().Add(-skipWarning)
+			require.Empty(t, recreation(check()), "the warning ends by itself")
+		})
+	}
+}
+
+func TestMessagesThatASourceFiltersOutAreNotSkipped(t *testing.T) {
+	testutil.Slow(t)
+	t.Parallel()
+	for name, filter := range map[string]func(*jetstream.StreamSource){
+		"filter": func(s *jetstream.StreamSource) { s.FilterSubject = "desk.tickets.>" },
+		"transform": func(s *jetstream.StreamSource) {
+			s.SubjectTransforms = []jetstream.SubjectTransformConfig{{Source: "desk.tickets.>", Destination: "tickets.>"}}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			d := copyDesk(t, filter)
+			d.recreate()
+			d.resume(4, "desk.agents.1", "desk.tickets.1")
+			d.requireProblem("")
+		})
+	}
 }
 
 func TestSearchForOlderCopiesIsRepeatedAfterAFailure(t *testing.T) {
 	t.Parallel()
-	nc := client(t, natstest.Start(t))
-	recreateSource(t, nc)
-	combined, err := api(t, nc).Stream(t.Context(), streamName)
+	d := copyDesk(t)
+	d.recreate()
+	d.skipTwo()
+	info, err := d.combined.Info(t.Context())
 	require.NoError(t, err)
-	current := &leaderInfo{StreamInfo: combined.CachedInfo()}
-	source := newSource(t, nc)
+	current := &leaderInfo{StreamInfo: info}
+	desk := &jetstream.StreamSourceInfo{Name: "DESK"}
+	source := newSource(t, d.nc)
 
 	source.opts.Stream = "MISSING"
-	_, err = source.inspectOrigin(t.Context(), current, current.Sources[0], stream.Position{})
+	_, err = source.inspectOrigin(t.Context(), current, desk, stream.Position{})
 	require.ErrorIs(t, err, errOriginNoAnswer)
 
 	source.opts.Stream = streamName
-	problem, err := source.inspectOrigin(t.Context(), current, current.Sources[0], stream.Position{})
+	problem, err := source.inspectOrigin(t.Context(), current, desk, stream.Position{})
 	require.NoError(t, err)
 	require.Contains(t, problem, "it was recreated")
 }
