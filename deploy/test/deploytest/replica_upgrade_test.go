@@ -185,6 +185,40 @@ func TestUpgradeOfReplicasLowersNoScrapedCounter(t *testing.T) {
 	}
 }
 
+// Each Helm command of the runbook is rendered with the values of the earlier commands, as --reset-then-reuse-values does.
+func TestCopyingTheStateInKubernetesKeepsTheFirstReplicaRunning(t *testing.T) {
+	t.Parallel()
+	const installed = "{replicas: 2, nats: {urls: ['nats://nats:4222']}, serviceMonitor: {enabled: true}, prometheusRule: {enabled: true}}"
+	var flags []string
+	renderRelease := func() []manifest {
+		cmd := helm(t, chart, installed)
+		cmd.Args = append(cmd.Args, flags...)
+		return manifests(t, proctest.Run(t, cmd))
+	}
+	before := renderRelease()
+
+	var states []string
+	for _, step := range section(t, replicaRunbook, "In Kubernetes") {
+		require.NotContains(t, step, "--replicas=0")
+		const printArguments = `kubectl() { :; }; helm() { printf '%s\n' "$@"; }; `
+		arguments := strings.Split(proctest.Run(t, exec.Command("bash", "-ec", printArguments+step)), "\n")
+		require.Contains(t, arguments, "--reset-then-reuse-values")
+		for i, argument := range arguments {
+			if strings.HasPrefix(argument, "--set") {
+				flags = append(flags, argument, arguments[i+1])
+			}
+		}
+		now := renderRelease()
+		exporters := ofKind(t, now, "StatefulSet")
+		assert.Equal(t, at(ofKind(t, before, "StatefulSet"), "spec", "template"), at(exporters, "spec", "template"), "no pod may restart")
+		assert.Equal(t, ofKind(t, before, "PrometheusRule"), ofKind(t, now, "PrometheusRule"), "the rules must still merge replicas")
+		isRelabeled := strings.Contains(fmt.Sprint(ofKind(t, now, "ServiceMonitor")), "second-2")
+		states = append(states, fmt.Sprintf("replicas: %v, relabeled: %t", at(exporters, "spec", "replicas"), isRelabeled))
+	}
+	// The new label must never be scraped from the old state, nor the old label from the copy.
+	assert.Equal(t, []string{"replicas: 1, relabeled: false", "replicas: 1, relabeled: true", "replicas: 2, relabeled: true"}, states)
+}
+
 // The old release must read everything that the current version restores from its backup, and count the later events again.
 func TestRollbackRestoresTheBackupAndLosesNoEvent(t *testing.T) {
 	t.Parallel()
