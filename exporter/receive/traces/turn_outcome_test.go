@@ -219,7 +219,7 @@ func TestCaughtErrorOfTheLastLLMCallFailsTheTurn(t *testing.T) {
 }
 
 // Each case runs in the application's span and in an agent run, with the calls and the steps from the same or from other libraries.
-func TestFailedCallKeepsAnEarlierReplyOnlyIfALaterStepSucceeds(t *testing.T) {
+func TestFailedCallKeepsOnlyAReplyThatSeemsDelivered(t *testing.T) {
 	failure := attrMap{"error": "Boom"}
 	run := attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": "clerk"}
 	tool := attrMap{"gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": "search"}
@@ -229,6 +229,7 @@ func TestFailedCallKeepsAnEarlierReplyOnlyIfALaterStepSucceeds(t *testing.T) {
 	second := func(attrs attrMap) testSpan { return llmSpan("sdk/3<1", 1100, 1900, attrs) }
 	text := first(wrote("m", 120))
 	failed := second(refused("m"))
+	check := second(refused("m-mini"))
 	step := testSpan{"lib/9<1", 2100, 2500, nil}
 	nested := func(outer attrMap) []testSpan {
 		return []testSpan{
@@ -242,42 +243,52 @@ func TestFailedCallKeepsAnEarlierReplyOnlyIfALaterStepSucceeds(t *testing.T) {
 		spans    []testSpan
 		answered bool
 	}{
-		"a check with a smaller model":    {[]testSpan{text, second(refused("m-mini")), step}, true},
-		"a summary with the same model":   {[]testSpan{text, failed, step}, true},
-		"a check with a larger model":     {[]testSpan{first(wrote("m-mini", 50)), failed, step}, true},
-		"a short reply":                   {[]testSpan{first(wrote("m", 10)), failed, step}, true},
-		"a reply without token counts":    {[]testSpan{first(nil), failed, step}, true},
-		"a short named reply":             {[]testSpan{first(wrote("m-mini", 20).With("name", "answer")), failed, step}, true},
-		"a short streamed reply":          {[]testSpan{first(wrote("m-mini", 20).With("answer began", 5)), failed, step}, true},
-		"the check is retried":            {[]testSpan{text, failed, llmSpan("sdk/4<1", 1910, 2000, refused("m")), step}, true},
-		"the check is aborted":            {[]testSpan{text, second(attrMap{"error": "AbortError"}), step}, true},
-		"the check has its own step":      {wrapped(nil, refused("m")), true},
-		"the check's step fails":          {wrapped(failure, wrote("m", 3)), true},
-		"the check's agent fails":         {wrapped(run.With("error", "Boom"), refused("m")), true},
-		"an agent writes and checks":      {nested(run), true},
-		"an agent without calls replies":  {[]testSpan{{"sdk/2<1", 100, 900, run}, failed, step}, true},
-		"a tool runs before the reply":    {[]testSpan{{"lib/4<1", 10, 90, tool}, text, failed, step}, true},
-		"a tool sends the reply":          {[]testSpan{text, failed, {"lib/9<1", 2100, 2500, tool}}, true},
-		"a helper is canceled at the end": {[]testSpan{text, failed, step, {"lib/8<1", 10, 2600, attrMap{"error": "AbortError"}}}, true},
+		"a check with a smaller model":     {[]testSpan{text, check, step}, true},
+		"the check is the last step":       {[]testSpan{text, check}, true},
+		"the reply is just a paragraph":    {[]testSpan{first(wrote("m", 50)), check}, true},
+		"a smaller model is retried":       {[]testSpan{text, check, llmSpan("sdk/4<1", 1910, 2000, refused("m-mini")), step}, true},
+		"a smaller model is aborted":       {[]testSpan{text, second(refused("m-mini").With("error", "AbortError")), step}, true},
+		"a smaller model has its own step": {wrapped(nil, refused("m-mini")), true},
+		"a smaller model's step fails":     {wrapped(failure, wrote("m-mini", 3)), true},
+		"a smaller model's agent fails":    {wrapped(run.With("error", "Boom"), refused("m-mini")), true},
+		"a tool, a reply and a check":      {[]testSpan{{"lib/4<1", 10, 90, tool}, text, check}, true},
 
-		"the reply fails after a plan":      {[]testSpan{text, failed}, false},
-		"another model fails after a plan":  {[]testSpan{text, second(refused("n"))}, false},
-		"a smaller model fails at the end":  {[]testSpan{text, second(refused("m-mini"))}, false},
-		"the step precedes the failed call": {[]testSpan{text, {"lib/9<1", 910, 1000, nil}, failed}, false},
-		"the later step fails":              {[]testSpan{text, failed, {"lib/9<1", 2100, 2500, failure}}, false},
-		"the last of two steps fails":       {[]testSpan{text, failed, step, {"app/8<1", 2600, 2700, failure}}, false},
-		"the only call fails":               {[]testSpan{failed, step}, false},
-		"both calls fail":                   {[]testSpan{first(refused("m")), failed, step}, false},
-		"a wrapper hides the first error":   {[]testSpan{first(nil), llmSpan("sdk/4<2", 110, 890, refused("m")), failed, step}, false},
-		"after a verdict":                   {[]testSpan{first(wrote("m", 9)), failed, step}, false},
-		"after a title":                     {[]testSpan{first(wrote("m", 20).With("name", "title")), failed, step}, false},
-		"after a small model's routing":     {[]testSpan{first(wrote("m-mini", 49)), failed, step}, false},
-		"after a tool request":              {[]testSpan{first(wrote("m", 120).With("finish_reason", "tool_calls")), failed, step}, false},
-		"after a tool":                      {[]testSpan{text, {"lib/4<1", 910, 1000, tool}, failed, step}, false},
-		"after a tool result":               {[]testSpan{text, second(refused("m").With(toolResult...)), step}, false},
-		"the failed call has more history":  {[]testSpan{text, second(refused("m").With(twoMessages...)), step}, false},
-		"the failed call has streamed":      {[]testSpan{text, second(refused("m").With("answer began", 5)), step}, false},
-		"the failed step is the reply":      {wrapped(attrMap{"name": "generate_response"}, refused("m")), false},
+		// The first call may have been the reply, but the spans look the same as in an outage.
+		"a summary with the same model":   {[]testSpan{text, failed, step}, false},
+		"a check with a larger model":     {[]testSpan{first(wrote("m-mini", 60)), failed, step}, false},
+		"a short reply":                   {[]testSpan{first(wrote("m", 49)), check, step}, false},
+		"a reply without token counts":    {[]testSpan{first(nil), failed, step}, false},
+		"a short named reply":             {[]testSpan{first(wrote("m-mini", 20).With("name", "answer")), failed, step}, false},
+		"a short streamed reply":          {[]testSpan{first(wrote("m-mini", 20).With("answer began", 5)), failed, step}, false},
+		"the check is retried":            {[]testSpan{text, failed, llmSpan("sdk/4<1", 1910, 2000, refused("m")), step}, false},
+		"the check is aborted":            {[]testSpan{text, second(attrMap{"error": "AbortError"}), step}, false},
+		"the check has its own step":      {wrapped(nil, refused("m")), false},
+		"the check's agent fails":         {wrapped(run.With("error", "Boom"), refused("m")), false},
+		"an agent writes and checks":      {nested(run), false},
+		"a tool runs before the reply":    {[]testSpan{{"lib/4<1", 10, 90, tool}, text, failed, step}, false},
+		"a helper is canceled at the end": {[]testSpan{text, failed, step, {"lib/8<1", 10, 2600, attrMap{"error": "AbortError"}}}, false},
+
+		"after a rewritten question":           {[]testSpan{first(wrote("m", 25)), failed, step}, false},
+		"both models are small":                {[]testSpan{first(wrote("m-mini", 120)), second(refused("n-mini")), step}, false},
+		"a smaller model gets a tool's result": {[]testSpan{text, second(refused("m-mini").With(toolResult...))}, false},
+		"a smaller model gets the history":     {[]testSpan{text, second(refused("m-mini").With(twoMessages...))}, false},
+		"the reply fails after a plan":         {[]testSpan{text, failed}, false},
+		"another model fails after a plan":     {[]testSpan{text, second(refused("n"))}, false},
+		"the step precedes the failed call":    {[]testSpan{text, {"lib/9<1", 910, 1000, nil}, failed}, false},
+		"the later step fails":                 {[]testSpan{text, failed, {"lib/9<1", 2100, 2500, failure}}, false},
+		"the last of two steps fails":          {[]testSpan{text, failed, step, {"app/8<1", 2600, 2700, failure}}, false},
+		"the only call fails":                  {[]testSpan{failed, step}, false},
+		"both calls fail":                      {[]testSpan{first(refused("m")), failed, step}, false},
+		"a wrapper hides the first error":      {[]testSpan{first(nil), llmSpan("sdk/4<2", 110, 890, refused("m")), failed, step}, false},
+		"after a verdict":                      {[]testSpan{first(wrote("m", 9)), failed, step}, false},
+		"after a title":                        {[]testSpan{first(wrote("m", 20).With("name", "title")), failed, step}, false},
+		"after a small model's routing":        {[]testSpan{first(wrote("m-mini", 49)), failed, step}, false},
+		"after a tool request":                 {[]testSpan{first(wrote("m", 120).With("finish_reason", "tool_calls")), failed, step}, false},
+		"after a tool":                         {[]testSpan{text, {"lib/4<1", 910, 1000, tool}, failed, step}, false},
+		"after a tool result":                  {[]testSpan{text, second(refused("m").With(toolResult...)), step}, false},
+		"the failed call has more history":     {[]testSpan{text, second(refused("m").With(twoMessages...)), step}, false},
+		"the failed call has streamed":         {[]testSpan{text, second(refused("m").With("answer began", 5)), step}, false},
+		"the failed step is the reply":         {wrapped(attrMap{"name": "generate_response"}, refused("m")), false},
 		"the reply and its check fail": {
 			[]testSpan{text, second(refused("m").With("name", "answer")), llmSpan("sdk/4<1", 1910, 2000, refused("m")), step}, false},
 		"an agent fails after its own tool": {

@@ -38,6 +38,7 @@ func TestFailedSideWorkKeepsTheReply(t *testing.T) {
 		"other model after a paragraph": {chain, wrote("m", 50), chain, refused("n"), true},
 		"less history":                  {chain, wrote("m", 50).With(twoMessages...), chain, refused("m").With(oneMessage...), true},
 		"streamed reply in an own span": {nil, wrote("m", 20).With("answer began", 5), nil, refused("m-mini"), true},
+		"paragraph in an own span":      {nil, wrote("m", 90), nil, refused("m-mini"), true},
 		"marked as background":          {nil, wrote("m", 3), attrMap{"bot.chats": "false"}, refused("m"), true},
 
 		"reply and title fail":          {chain, refused("m"), title, refused("m-mini"), false},
@@ -55,7 +56,7 @@ func TestFailedSideWorkKeepsTheReply(t *testing.T) {
 		"named reply after a plan":      {chain, wrote("m", 90), chain.With("name", "generate_response"), refused("m-mini"), false},
 		"reply from a search":           {chain, wrote("m", 3), chain.With("name", "search_by_title"), refused("m"), false},
 		"reply about titles":            {chain, wrote("m", 3), chain.With("name", "title_insurance"), refused("m"), false},
-		"no sign of a delivery":         {nil, wrote("m", 90), nil, refused("m-mini"), false},
+		"no sign of a delivery":         {nil, wrote("m", 49), nil, refused("m-mini"), false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := outcomesInChat(t, ownSpan(3000, c.turn), llmSpan("sdk/2<1", 10, 2000, c.first),

@@ -74,7 +74,7 @@ func (n *node) endingOfLastStep() ending {
 	reply := n.contents.reply
 	if !n.IsActivity() && reply != nil && reply.Scope() != n.Scope() && reply.Kind() != event.ToolCalled {
 		if last == nil || last.End() <= reply.Start() {
-			return n.endingAfter(reply)
+			return reply.ending()
 		}
 	}
 	// A framework may catch the error of an LLM call that another instrumentation reports, and may then run further steps.
@@ -83,28 +83,19 @@ func (n *node) endingOfLastStep() ending {
 		work = nil
 	}
 	if last == nil || work != nil && work.End() > last.End() {
-		return n.endingAfter(work)
+		return endingOf(work)
 	}
 	end := last.ending()
 	// Applications routinely cancel helper tasks, such as a typing indicator, when the reply is complete.
 	isCanceledHelper := end == endsCanceled && !last.contents.hasLLMWork
 	if end == endsWell || isCanceledHelper {
-		return n.endingAfter(work)
+		return endingOf(work)
 	}
 	// A later LLM call, tool call or agent run from another instrumentation may have succeeded.
 	recovered := slices.ContainsFunc(n.children, func(child *node) bool {
 		return child.affectsReply() && child.IsActivity() && child.End() > last.End() && !child.failed()
 	})
-	if recovered || n.deliversReplyDespite(last) {
-		return endsWell
-	}
-	return end
-}
-
-// endingAfter returns the ending of a span without a status, given its last LLM work, which may be nil.
-func (n *node) endingAfter(work *node) ending {
-	end := endingOf(work)
-	if end != endsWell && n.deliversReplyDespite(work) {
+	if recovered {
 		return endsWell
 	}
 	return end

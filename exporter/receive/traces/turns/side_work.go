@@ -3,7 +3,6 @@ package turns
 import (
 	"slices"
 
-	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
@@ -58,56 +57,11 @@ func (n *node) isSideWorkOf(main *node) bool {
 	case call.job == span.ForReply, call.contents.streamed, !main.mayBeReply():
 		return false
 	}
-	seemsDelivered := main.contents.streamed || n.parent.HasStatusOK()
+	// A later step that succeeds is no sign of a delivery, because bots also save the chat and respond after an error.
+	smallAfterLarge := call.hasSmallModel() && !main.hasSmallModel()
+	followsParagraph := smallAfterLarge && main.textTokens() >= minParagraphTokens
+	seemsDelivered := main.contents.streamed || n.parent.HasStatusOK() || followsParagraph
 	return seemsDelivered && call.isLesserCallThan(main)
-}
-
-// deliversReplyDespite reports whether failed LLM work, such as a check, lies between a reply and a successful step.
-func (n *node) deliversReplyDespite(work *node) bool {
-	continues := slices.ContainsFunc(n.children, func(child *node) bool {
-		return child.affectsReply() && child.End() > work.End() && child.Succeeded() && !child.contents.hasLLMWork
-	})
-	return continues && work.contents.hasLLMWork && n.replyBefore(work.End(), nil) != nil
-}
-
-// replyBefore returns the last LLM call before a time that can have written the reply, or nil. The argument "reply" is the result
-// for the earlier spans. An agent run stands in for calls that have no spans.
-func (n *node) replyBefore(until uint64, reply *node) *node {
-	for _, child := range n.children {
-		switch {
-		case !child.affectsReply(), child.Start() >= until, child.Job() == span.ForTitle:
-		case child.Kind() == event.ToolCalled, child.contents.endsWithToolRequest(): // the reply needs the tool's result
-			reply = nil
-		case !child.Succeeded():
-			if reply != nil && child.supersedes(reply) {
-				reply = nil
-			}
-		case child.lastLLMWork() != nil, !child.IsChatCall() && !child.IsAgent():
-			reply = child.replyBefore(until, reply)
-		case child.mayBeReply():
-			reply = child
-		}
-	}
-	return reply
-}
-
-// supersedes reports whether the work in a span shows that an earlier LLM call has only prepared the reply.
-func (n *node) supersedes(earlier *node) bool {
-	call := n.contents.mainCall
-	switch {
-	case n.contents.hasTools, n.contents.startsWithToolResult():
-		return true
-	case call == nil:
-		return false
-	case call.job == span.ForReply, call.contents.streamed:
-		return true
-	case earlier.job == span.ForReply, earlier.contents.streamed:
-		return false
-	case call.contents.history > max(1, earlier.contents.history):
-		return true
-	}
-	hasLargerModel := earlier.hasSmallModel() && !call.hasSmallModel()
-	return hasLargerModel && earlier.textTokens() < minParagraphTokens
 }
 
 func (n *node) hasSmallModel() bool { return span.IsSmallModel(span.ModelOnly(span.ModelOf(n))) }
