@@ -41,6 +41,7 @@ const (
 	holdsToolRequests
 	holdsFunction // like holdsToolRequests, but only within a tool request; elsewhere it is the user's data
 	holdsToolResult
+	holdsCallID
 	holdsRole
 	holdsType
 	holdsName
@@ -55,7 +56,7 @@ var messageMembers = map[string]memberKind{
 	"tool_calls": holdsToolRequests, "toolCalls": holdsToolRequests, "function": holdsFunction, "function_call": holdsToolRequests,
 	"functionCall": holdsToolRequests, "toolRequest": holdsToolRequests, "toolUse": holdsToolRequests,
 	"functionResponse": holdsToolResult, "function_response": holdsToolResult, "toolResponse": holdsToolResult, "toolResult": holdsToolResult,
-	"role": holdsRole, "type": holdsType, "name": holdsName, "toolName": holdsName,
+	"role": holdsRole, "type": holdsType, "name": holdsName, "toolName": holdsName, "tool_call_id": holdsCallID,
 }
 
 // partTypes maps the "type" of an object to holdsToolRequests or holdsToolResult.
@@ -131,7 +132,7 @@ func (s *messageScanner) value(isRequest bool) {
 func (s *messageScanner) object(isRequest bool) {
 	var author Role
 	var name string
-	var isFunction bool
+	var isFunction, hasCallID bool
 	// Parts that precede this object are siblings of it, such as earlier tool requests.
 	earlierRequests := len(s.requests)
 	earlierResult := s.hasResult
@@ -141,6 +142,8 @@ func (s *messageScanner) object(isRequest bool) {
 		switch kind := messageMembers[string(key)]; {
 		case kind == holdsRole:
 			author = roles[string(s.text())]
+		case kind == holdsCallID:
+			hasCallID = len(s.text()) > 0
 		case kind == holdsType:
 			value := s.text()
 			isRequest = isRequest || partTypes[string(value)] == holdsToolRequests
@@ -177,7 +180,13 @@ func (s *messageScanner) object(isRequest bool) {
 		// to an earlier step, not to this message.
 		s.requests = s.requests[min(earlierRequests, len(s.requests)):]
 		s.hasResult = s.hasResult && !earlierResult
-		s.endMessage(author)
+		if author == RoleTool {
+			s.requests = nil // some instrumentations append the definitions of the tools as such messages
+		}
+		answersNothing := author == RoleTool && !hasCallID && !s.hasResult && s.list.lastRole == RoleUser
+		if !answersNothing {
+			s.endMessage(author)
+		}
 	}
 }
 

@@ -36,6 +36,16 @@ var messageFormats = map[string]struct {
 		messageList{RoleTool, 1, []string{"a"}}},
 	"Vercel's tool requests": {`[{"toolCallId":"1","toolName":"a"},{"toolName":"b"}]`, messageList{RoleAssistant, 0, []string{"a", "b"}}},
 	"LangChain":              {`{"messages":[[{"type":"human"},{"type":"ai","tool_calls":[{"name":"a"}]},{"type":"tool","name":"a"}]]}`, messageList{RoleTool, 1, []string{"a"}}},
+	"tool definitions after a user message": {
+		`[{"role":"user"},{"role":"tool","content":{"type":"function","function":{"name":"a"}}},{"role":"tool","content":{"name":"b"}}]`,
+		messageList{RoleUser, 1, nil}},
+	"tool definitions after a result": {
+		`[{"role":"user"},{"role":"assistant","tool_calls":[{"name":"a"}]},{"role":"tool","tool_call_id":"1"},
+		  {"role":"tool","content":{"type":"function","function":{"name":"b"}}}]`, messageList{RoleTool, 1, []string{"a"}}},
+	"result whose request is not recorded": {`[{"role":"user"},{"role":"tool","tool_call_id":"1"}]`, messageList{RoleTool, 1, nil}},
+	"result part whose request is not recorded": {
+		`[{"role":"user"},{"role":"tool","parts":[{"type":"tool_call_response"}]}]`, messageList{RoleTool, 1, nil}},
+	"result without a history": {`[{"role":"system"},{"role":"tool"}]`, messageList{RoleTool, 0, nil}},
 	"tools of earlier turns": {
 		`[{"role":"user"},{"role":"assistant","tool_calls":[{"name":"a"}]},{"role":"tool"},{"role":"assistant"},{"role":"user"}]`, messageList{RoleUser, 2, nil}},
 	"names that are no strings":      {`[{"name":null,"type":{"a":1},"role":"user"}]`, messageList{RoleUser, 1, nil}},
