@@ -109,8 +109,9 @@ func (a *Assembler) findHandovers(done []*node, out *Completed, isHandoverTool f
 	}
 	var stray []*node
 	for _, n := range done {
+		a.trackApproval(n, isHandoverTool)
 		switch {
-		case n.Kind() != event.ToolCalled || !isHandoverTool(span.ToolOf(n)):
+		case n.Kind() != event.ToolCalled || !isHandoverTool(span.ToolOf(n)), n.resumesHandover:
 		case n.turn != nil:
 			add(n.turn, n.Step, n.Start())
 		default:
@@ -136,13 +137,32 @@ func (a *Assembler) findHandovers(done []*node, out *Completed, isHandoverTool f
 		case n.turn == nil || n.Kind() != event.LLMCalled:
 		case slices.ContainsFunc(n.RequestedTools(), isHandoverTool):
 			add(n.turn, n.Step, n.End())
-		case slices.ContainsFunc(n.ranTools, isHandoverTool):
+		case slices.ContainsFunc(n.ranTools, isHandoverTool) && !n.resumesHandover:
 			add(n.turn, n.Step, n.Start())
 		}
 	}
 	for _, n := range stray { // a turn at about that time may have counted the handover in another way
 		last := a.stateOf(n.Bot()).lastHandover
 		n.strayHandover = last == 0 || n.Start() >= last+uint64(toolTimeout)
+	}
+}
+
+// trackApproval follows a handover that waits for the user's approval. One turn requests it, and the next turn runs the tool before
+// it calls the model. The spans must be passed in the order of their turns.
+func (a *Assembler) trackApproval(n *node, isHandoverTool func(tool string) bool) {
+	t := n.turn
+	if t == nil {
+		return
+	}
+	isTool := n.Kind() == event.ToolCalled && isHandoverTool(span.ToolOf(n))
+	if isTool || slices.ContainsFunc(n.ranTools, isHandoverTool) {
+		recent := a.recentTurns[t.conversation]
+		i := slices.Index(recent, t)
+		n.resumesHandover = n.precedesCalls && i > 0 && recent[i-1].handoverPending
+		t.handoverPending = isTool && n.EndedByControlFlow()
+	}
+	if slices.ContainsFunc(n.RequestedTools(), isHandoverTool) && n.IsChatCall() {
+		t.handoverPending = true
 	}
 }
 

@@ -1,6 +1,7 @@
 package turns
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -60,5 +61,47 @@ func TestHandoverIsNotStrayWithinThreeMinutesOfACountedHandover(t *testing.T) {
 		a := NewAssembler()
 		complete(a, testSpan{"app/1", 0, 9, inChat}, testSpan{"app/2<1", 1, 8, handover})
 		require.Equal(t, want, complete(a, testSpan{"app/1", at, at + 9, handover.With("trace", 2)}).Steps[0].IsStrayHandover(), at)
+	}
+}
+
+func TestHandoverThatWaitsForApprovalIsRequestedOnce(t *testing.T) {
+	call := attrMap{"gen_ai.operation.name": "chat"}
+	request := call.With("gen_ai.output.messages", `[{"role":"assistant","parts":[{"type":"tool_call","name":"transfer_to_human"}]}]`)
+	result := call.With("gen_ai.input.messages", `[{"role":"assistant","tool_calls":[{"name":"transfer_to_human"}]},{"role":"tool"}]`)
+	tool := toolCall.With("gen_ai.tool.name", "transfer_to_human")
+	paused := tool.With("error", "GraphInterrupt")
+	for name, c := range map[string]struct {
+		turns [][]attrMap
+		want  int
+	}{
+		"paused before the tool":   {[][]attrMap{{request}, {tool, result}}, 1},
+		"paused within the tool":   {[][]attrMap{{request, paused}, {tool, result}}, 1},
+		"no recorded messages":     {[][]attrMap{{call, paused}, {tool, call}}, 1},
+		"no spans for tools":       {[][]attrMap{{request}, {result}}, 1},
+		"paused twice":             {[][]attrMap{{request, paused}, {paused}, {tool}}, 1},
+		"no earlier request":       {[][]attrMap{{call}, {tool, call}}, 1},
+		"the model requests again": {[][]attrMap{{request, paused}, {call, tool}}, 2},
+		"the first tool completes": {[][]attrMap{{request, tool}, {tool}}, 2},
+		"the first tool fails":     {[][]attrMap{{request, tool.With("error", "Boom")}, {tool}}, 2},
+		"a turn lies between":      {[][]attrMap{{request, paused}, {call}, {tool}}, 2},
+		"again after the approval": {[][]attrMap{{request, paused}, {tool}, {tool}}, 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var all []testSpan
+			separately := NewAssembler()
+			found := 0
+			for i, steps := range c.turns {
+				start := uint64(i) * 10_000
+				spans := []testSpan{{"app/0", start, start + 900, inChat.With("trace", i)}}
+				for j, attrs := range steps {
+					at := start + uint64(j)*100
+					spans = append(spans, testSpan{fmt.Sprintf("app/%d<0", j+1), at, at + 90, attrs.With("trace", i)})
+				}
+				found += len(complete(separately, spans...).Handovers)
+				all = append(all, spans...)
+			}
+			require.Equal(t, c.want, found, "turns that arrive one by one")
+			require.Len(t, complete(NewAssembler(), all...).Handovers, c.want, "turns that arrive together")
+		})
 	}
 }

@@ -31,6 +31,7 @@ type progress struct {
 
 // observe updates the progress of a turn with one of its spans.
 func (t *Turn) observe(n *node) {
+	n.precedesCalls = t.lastCallEnd == 0
 	if n.Kind() == event.ToolCalled {
 		t.lastActivity = max(t.lastActivity, n.End())
 	}

@@ -72,15 +72,17 @@ type node struct {
 	counted        bool
 
 	// The following fields are set when the span is counted.
-	contents       *contents // nil again after the span has been counted
-	ownName        span.NameDigest
-	background     bool         // the sender has marked the span or an ancestor with bot.chats=false
-	job            span.Job     // of an LLM call, from its own name or an ancestor's name
-	failedSideWork bool         // see findMainCall
-	turn           *Turn        // the turn that the span belongs to, or nil
-	firstTurn      *Turn        // the span's own turn, or else the first turn among its descendants
-	request        *httpRequest // the enclosing HTTP server span, if any
-	shared         *node        // the outermost span with the same turn and request, which may be this span
+	contents        *contents // nil again after the span has been counted
+	ownName         span.NameDigest
+	background      bool         // the sender has marked the span or an ancestor with bot.chats=false
+	job             span.Job     // of an LLM call, from its own name or an ancestor's name
+	failedSideWork  bool         // see findMainCall
+	precedesCalls   bool         // the turn had no LLM call before this span
+	resumesHandover bool         // see trackApproval
+	turn            *Turn        // the turn that the span belongs to, or nil
+	firstTurn       *Turn        // the span's own turn, or else the first turn among its descendants
+	request         *httpRequest // the enclosing HTTP server span, if any
+	shared          *node        // the outermost span with the same turn and request, which may be this span
 }
 
 // missingParent describes a span that has not arrived, judging by its children.

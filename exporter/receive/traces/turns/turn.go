@@ -42,6 +42,7 @@ type Turn struct {
 	hasAnswer         bool
 	awaitsParent      bool // the turn has not ended, so it gets its answer when missingParent arrives
 	handoverRequested bool
+	handoverPending   bool // the handover tool was requested or interrupted, and has not run to its end
 }
 
 // Origin holds the properties that many turns have in common.
