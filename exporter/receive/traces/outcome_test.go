@@ -162,3 +162,91 @@ func (r *pipeline) dataOf(t *testing.T, kind, field string) (values []string) {
 	}
 	return values
 }
+
+func TestExceptionWithoutAStatusFailsACallUnlessItThenSucceeds(t *testing.T) {
+	model := attrMap{"gen_ai.request.model": "m"}
+	call := model.With("gen_ai.operation.name", "chat")
+	tool := attrMap{"gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": "search"}
+	for name, c := range map[string]struct {
+		attrs attrMap
+		want  string
+	}{
+		"call":                      {call.With("thrown after", 4990), "call Boom"},
+		"call without an operation": {model.With("thrown after", 4990), "call Boom"},
+		"call that ends late":       {call.With("thrown after", 10), "call Boom"},
+		"broken stream":             {call.With("thrown after", 4990, "answer began", 100), "call Boom"},
+		"tool":                      {tool.With("thrown after", 4000), "tool Boom"},
+
+		"retry with tokens":          {call.With("thrown after", 4990, "gen_ai.usage.output_tokens", 5), "call ok"},
+		"retry with a finish reason": {call.With("thrown after", 4990, "finish_reason", "stop"), "call ok"},
+		"retry with a tool request":  {call.With("thrown after", 4990, "finish_reason", "tool_calls"), "call ok"},
+		"retry with a stream":        {call.With("thrown after", 10, "answer began", 100), "call ok"},
+		"tool that goes on":          {tool.With("thrown after", 3999), "tool ok"},
+		"tool with the status OK":    {tool.With("thrown after", 4990, "went well", true), "tool ok"},
+		"stop":                       {call.With("exception", "CancelledError"), "call ok"},
+		"agent that catches it":      {agent.With("thrown after", 4990), "run success"},
+		"other span":                 {attrMap{"thrown after": 4990}, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			got := outcomesInChat(t, ownSpan(6000, attrMap{"went well": true}), testSpan{"s/2<1", 0, 5000, c.attrs})
+			require.Equal(t, c.want+", answered", got)
+		})
+	}
+}
+
+// untyped returns the attributes of a failed span whose exception has its class only in the stack trace that follows the message.
+func untyped(message, header string) attrMap {
+	return attrMap{statusError: true, "exception event": attrMap{"exception.message": message + "\n\n" + header + "\n    at run (app.js:1:1)"}}
+}
+
+func TestExceptionWithoutATypeTakesItsClassFromTheStackTrace(t *testing.T) {
+	question := "[\n  \"" + strings.Repeat("Extend the deadline? ", 100) + "\"\n]"
+	interrupt := untyped(question, "GraphInterrupt: "+question)
+	withType := func(class string, of attrMap) attrMap {
+		exception, _ := of["exception event"].(attrMap)
+		return of.With("exception event", exception.With("exception.type", class))
+	}
+	for name, c := range map[string]struct {
+		attrs attrMap
+		want  string
+	}{
+		"error":                   {untyped("429 slow down", "RateLimitError: 429 slow down"), "RateLimitError"},
+		"error with a code":       {untyped("bad", "TypeError [ERR_INVALID_URL]: bad"), "TypeError"},
+		"extended message":        {untyped("bad\n\nHint: read the manual\n", "AuthError: bad"), "AuthError"},
+		"name in the message":     {untyped("Jane: no order\n\nJohn: none", "Error: Jane: no order\n\nJohn: none"), "Error"},
+		"header of another error": {untyped("no order", "Jane: hello"), "_OTHER"},
+		"no stack trace":          {attrMap{statusError: true, "exception event": attrMap{"exception.message": "\n\nJane"}}, "_OTHER"},
+		"own type":                {withType("HTTPError", untyped("bad", "Error: bad")), "HTTPError"},
+
+		"interrupt":                   {interrupt, "ok"},
+		"interrupt with a vague type": {withType("Error", interrupt), "ok"},
+		"no message":                  {untyped("", "ParentCommand"), "ok"},
+		"stop in a wrapper":           {untyped("Request was aborted.", "WrappedError: Request was aborted."), "ok"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tool := testSpan{"s/2<1", 0, 9, c.attrs.With("gen_ai.operation.name", "execute_tool")}
+			require.Equal(t, "tool "+c.want+", answered", outcomesInChat(t, ownSpan(10, attrMap{"went well": true}), tool))
+		})
+	}
+}
+
+func TestAbortedRunTakesTheOutcomeOfItsSteps(t *testing.T) {
+	abort := untyped("Abort", "Error: Abort")
+	stop := untyped("Request was aborted.", "AbortError: Request was aborted.")
+	for name, c := range map[string]struct {
+		run, step, call attrMap
+		want            string
+	}{
+		"stop":            {abort, stop, stop, "call ok, run success"},
+		"timeout":         {abort, untyped("too slow", "TimeoutError: too slow"), stop, "call TimeoutError, run failed"},
+		"no cancellation": {abort, nil, nil, "call ok, run failed"},
+		"everything says only that it was aborted": {abort, abort, abort, "call Error, run failed"},
+		"an error cancels the other steps":         {untyped("no database", "Error: no database"), stop, stop, "call ok, run failed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			got := outcomesInChat(t, testSpan{"s/1", 0, 900, spantest.Merged(agent, c.run)}, testSpan{"s/2<1", 1, 898, c.step},
+				llmSpan("s/3<2", 2, 899, c.call))
+			require.Equal(t, c.want+", unanswered", got)
+		})
+	}
+}

@@ -69,7 +69,8 @@ func TestSpansProduceGoldenEvents(t *testing.T) {
 		{"two exceptions", []testSpan{{"s/1", 0, 9, with(chat, attrMap{"error": "Timeout", "exception": "Aborted"})}}},
 		{"exception in addition to a LangGraph interrupt", []testSpan{{"s/1", 0, 9, with(chat, attrMap{"error": "GraphInterrupt", "exception": "Aborted"})}}},
 		{"exception without a type", []testSpan{{"s/1", 0, 9, with(chat, attrMap{"error": ""})}}},
-		{"an exception that was caught", []testSpan{{"s/1", 0, 9, with(chat, attrMap{"exception": "Aborted"})}}},
+		{"an exception that was caught", []testSpan{{"s/1", 0, 9, with(chat, attrMap{"exception": "Aborted", "went well": true})}}},
+		{"an exception without a status", []testSpan{{"s/1", 0, 9, with(chat, attrMap{"exception": "Aborted"})}}},
 		{"an answer that began with its span", []testSpan{{"s/1", 0, 9, with(chat, attrMap{"answer began": 0})}}},
 		{"time to first token from both an attribute and an event", []testSpan{{"s/1", 0, 900, with(chat, attrMap{"answer began": 250, "gen_ai.response.time_to_first_chunk": 0.125})}}},
 		{"spans named by methods", []testSpan{

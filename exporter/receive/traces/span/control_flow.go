@@ -1,6 +1,8 @@
 package span
 
 import (
+	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -14,6 +16,7 @@ const (
 	canceled    cause = "canceled"    // the user pressed stop or disconnected
 	interrupted cause = "interrupted" // the framework paused or redirected the run, for example to ask for approval
 	timedOut    cause = "timeout"     // a failure, although runtimes often implement it by cancellation
+	aborted     cause = "aborted"     // a failure, unless a related span shows a cancellation; see ReconcileOutcomes
 )
 
 func (c cause) isControlFlow() bool { return c == canceled || c == interrupted }
@@ -73,6 +76,9 @@ var cancellationMessages = []string{
 	"signal is aborted without reason",
 }
 
+// abortMessage matches the messages that do not say whether a stop, a timeout or an error has ended the work.
+var abortMessage = regexp.MustCompile(`(?i)^(error: )?(abort|aborted|cancell?ed)$`)
+
 // timeoutWords occur in the lower-case types and messages of timeouts.
 var timeoutWords = []string{"timeout", "timedout", "timed out", "deadline"}
 
@@ -117,6 +123,7 @@ func causeOfMessage(message string) cause {
 	if c != "" && !isCamelCase(class) {
 		c = ""
 	}
+	c = cmp.Or(controlFlowTypes[classInStackTrace(message)], c)
 	switch {
 	case c == interrupted: // the rest of the message is the question to the user
 		return c
@@ -124,8 +131,29 @@ func causeOfMessage(message string) cause {
 		return timedOut
 	case slices.ContainsFunc(cancellationMessages, func(known string) bool { return strings.HasSuffix(line, known) }):
 		return canceled
+	case c == "" && abortMessage.MatchString(line):
+		return aborted
 	}
 	return c
+}
+
+// stackTraceHeader matches the class and the first line of the message, with which a stack trace of JavaScript begins.
+var stackTraceHeader = regexp.MustCompile(`(?m)\n\n(\w+)(?: \[\w+\])?(?:: (.*))?$`)
+
+// classInStackTrace returns the class of an exception whose message is followed by a blank line and a stack trace, or "". The
+// header must repeat the message, so that no word of the message is taken for the class.
+func classInStackTrace(message string) string {
+	head, _, hasFrames := strings.Cut(message, "\n    at ")
+	if !hasFrames {
+		return ""
+	}
+	firstLine, _, _ := strings.Cut(head, "\n")
+	for _, header := range stackTraceHeader.FindAllStringSubmatch(head, -1) {
+		if header[2] == firstLine {
+			return strings.Clone(header[1]) // a substring would keep the whole message in memory
+		}
+	}
+	return ""
 }
 
 // isCamelCase reports whether an upper-case letter follows a lower-case letter in a name without spaces.
@@ -138,9 +166,13 @@ func isCamelCase(name string) bool {
 	return false
 }
 
-// unpackCause replaces an error message with its cause, if it has one.
+// unpackCause replaces an error message with its cause, if it has one. The message of a failure can also provide a missing type.
 func unpackCause(message string, found *attributes) {
-	found.add(causeAttribute, string(causeOfMessage(message)))
+	c := causeOfMessage(message)
+	found.add(causeAttribute, string(c))
+	if !c.isControlFlow() && found.get(exceptionType) == nil {
+		found.add(exceptionType, classInStackTrace(message))
+	}
 }
 
 // noteStatusMessage records whether the message of a span's status names a timeout, which .NET reports nowhere else. A cancellation

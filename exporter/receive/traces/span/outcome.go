@@ -21,6 +21,7 @@ type outcome struct {
 	errorName   string // type of the error that ended the span; never an error message
 	exception   string // type of the first recorded exception, which may have been caught
 	raised      bool   // the span has an exception event, with or without a type, and did not end by control flow
+	raisedAtEnd bool   // the span ended directly after such an exception
 	controlFlow bool   // the span ended with an exception that is not a failure
 	cause       cause
 }
@@ -41,6 +42,7 @@ func (s *Step) readOutcome() {
 		if !lastCause.isControlFlow() {
 			s.exception = cmp.Or(s.exception, class)
 			s.raised = s.raised || e.name == exceptionEvent
+			s.raisedAtEnd = s.raised && s.end <= e.at+UnwindTime
 		}
 	}
 	s.errorName = TruncateName(s.Text(ErrorType))
@@ -64,9 +66,22 @@ func (s *Step) readOutcome() {
 
 func (s *Step) endByControlFlow(c cause) { s.outcome = outcome{controlFlow: true, cause: c} }
 
-// hasUnexplainedError reports whether the span is marked as failed without a type, an exception or
-// a known cause.
+// failedWithoutStatus reports whether the span of a call has an exception, and nothing shows that the call then succeeded, as
+// it does after a retry. A tool has no tokens or output to show, so it has succeeded if it went on running.
+func (s *Step) failedWithoutStatus() bool {
+	hasResponse := HasTokens(s) || s.HasFinalAnswer() || s.WantsTool()
+	if !s.raised || s.HasStatusOK() || hasResponse {
+		return false
+	}
+	mayHaveRecovered := s.kind == event.ToolCalled || HasOutput(s)
+	return s.raisedAtEnd || !mayHaveRecovered
+}
+
+// hasUnexplainedError reports whether the span has failed without saying why: it has only a status, or says only that it was aborted.
 func (s *Step) hasUnexplainedError() bool {
+	if s.cause == aborted {
+		return s.errorName != ""
+	}
 	return s.errorName == otherError && !s.raised && s.cause == ""
 }
 

@@ -131,6 +131,10 @@ func (s *Step) recognize(span *Span, path Path) {
 		detect(s)
 	}
 	s.guess()
+	isCall := s.kind == event.LLMCalled || s.kind == event.ToolCalled
+	if isCall && s.failedWithoutStatus() {
+		s.errorName = cmp.Or(s.errorName, s.exception, otherError)
+	}
 	switch {
 	case s.kind == event.ToolCalled:
 		s.dedupKey = "tool " + ToolOf(s)
@@ -226,5 +230,5 @@ func (s *Step) looksLikeLLMCall() bool {
 	if s.Text(Model) == "" && s.Text(ResponseModel) == "" {
 		return false
 	}
-	return HasTokens(s) || s.errorName != ""
+	return HasTokens(s) || s.errorName != "" || s.failedWithoutStatus()
 }

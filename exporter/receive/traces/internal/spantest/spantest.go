@@ -83,6 +83,14 @@ func toOTLP(r Span) (*trace.Span, string) {
 			}
 		case "exception": // an exception that was caught
 			s.Events = append(s.Events, &trace.Span_Event{Name: "exception", Attributes: keyValues(Attrs{"exception.type": v})})
+		case "thrown after": // an exception without a status, in milliseconds after the start
+			milliseconds, _ := v.(int)
+			s.Events = append(s.Events, &trace.Span_Event{
+				Name: "exception", TimeUnixNano: s.StartTimeUnixNano + uint64(milliseconds)*1e6, Attributes: keyValues(Attrs{"exception.type": "Boom"}),
+			})
+		case "exception event":
+			attrs, _ := v.(Attrs)
+			s.Events = append(s.Events, &trace.Span_Event{Name: "exception", Attributes: keyValues(attrs)})
 		case "event", "second event":
 			attrs, _ := v.(Attrs)
 			s.Events = append(s.Events, &trace.Span_Event{Attributes: keyValues(attrs)})
