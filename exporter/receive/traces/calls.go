@@ -13,9 +13,10 @@ import (
 func (s *Step) fillCall(e *event.Event) {
 	e.Error = s.ReportedError()
 	e.Agent = s.actingAgent()
-	hasTimes := s.Start() != 0 && s.Start() <= s.End()
-	if hasTimes && s.Duration() <= event.MaxSeconds*time.Second {
-		e.Duration = uint64(s.Duration())
+	timed := s.TimedSpan()
+	hasTimes := timed != nil && timed.Start() != 0 && timed.Start() <= timed.End()
+	if hasTimes && timed.Duration() <= event.MaxSeconds*time.Second {
+		e.Duration = uint64(timed.Duration())
 		e.HasDuration = true
 	}
 }
@@ -34,7 +35,7 @@ func (s *Step) fillLLMCall(e *event.Event) {
 	e.Provider = span.ProviderOf(s, e.Model)
 	e.Tokens = s.Usage()
 	e.Cost, e.HasCost = billionths(s.cost())
-	e.FirstChunk, e.HasFirstChunk = billionths(s.secondsToFirstChunk())
+	e.FirstChunk, e.HasFirstChunk = billionths(span.SecondsToFirstChunk(s))
 }
 
 // cost returns the cost of an LLM call. A cost of zero means that the sender does not know the price, unless the call has
@@ -45,13 +46,6 @@ func (s *Step) cost() (float64, bool) {
 		return 0, s.ErrorName() != "" && !span.HasTokens(s)
 	}
 	return cost, ok
-}
-
-func (s *Step) secondsToFirstChunk() (float64, bool) {
-	if milliseconds, ok := s.Amount(span.FirstChunkMillis); ok {
-		return milliseconds / 1000, true
-	}
-	return s.Amount(span.FirstChunk)
 }
 
 // billionths converts an optional number to the unit in which events hold costs, scores and seconds.

@@ -117,3 +117,37 @@ func TestParentCycleIsCountedOnce(t *testing.T) {
 	r.send(shop, testSpan{"s/1<2", 0, 9, attrMap{}}, testSpan{"s/2<1", 0, 9, attrMap{}}, testSpan{"s/3<1", 0, 9, chats})
 	require.Len(t, r.events, 1)
 }
+
+func TestEmptySpanIsNoCallIfItAccompaniesACall(t *testing.T) {
+	empty := attrMap{"gen_ai.operation.name": "chat"}
+	call := testSpan{"a/1", 10, 900, chats}
+	reader := func(attrs attrMap) testSpan { return testSpan{"a/2", 5, 1000, attrs} }
+	for name, c := range map[string]struct {
+		spans []testSpan
+		want  string
+	}{
+		"beside the call":             {[]testSpan{call, reader(empty)}, "call ok"},
+		"in another trace":            {[]testSpan{call, reader(empty.With("trace", 2))}, "call ok"},
+		"the call's span ends early":  {[]testSpan{{"a/1", 0, 2, chats.With("answer began", 300)}, reader(empty)}, "call ok"},
+		"both spans record the error": {[]testSpan{{"a/1", 0, 2, chats.With("thrown after", 990, "failed", true)}, reader(empty.With("error", "Boom"))}, "call Boom"},
+
+		"alone":                    {[]testSpan{reader(empty)}, "call ok"},
+		"after the call":           {[]testSpan{call, {"a/2", 901, 2000, empty}}, "call ok, call ok"},
+		"beside an empty span":     {[]testSpan{{"a/1", 10, 900, empty}, reader(empty)}, "call ok, call ok"},
+		"two beside one call":      {[]testSpan{call, reader(empty), {"a/3", 5, 1000, empty}}, "call ok, call ok"},
+		"only it records an error": {[]testSpan{call, reader(empty.With("error", "Boom"))}, "call Boom, call ok"},
+		"other instrumentation":    {[]testSpan{call, {"b/2", 5, 1000, empty}}, "call ok, call ok"},
+		"other conversation":       {[]testSpan{call, reader(empty.With("session.id", "d"))}, "call ok, call ok"},
+		"it has a model":           {[]testSpan{call, reader(empty.With("gen_ai.request.model", "m"))}, "call ok, call ok"},
+		"it has a provider":        {[]testSpan{call, reader(empty.With("gen_ai.provider.name", "p"))}, "call ok, call ok"},
+		"it has tokens":            {[]testSpan{call, reader(empty.With("gen_ai.usage.input_tokens", 5))}, "call ok, call ok"},
+		"it has output":            {[]testSpan{call, reader(empty.With("answer began", 5))}, "call ok, call ok"},
+		"it has input":             {[]testSpan{call, reader(empty.With("gen_ai.input.messages", `[{"role":"user"}]`))}, "call ok, call ok"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var r pipeline
+			r.send(shop, c.spans...)
+			require.Equal(t, c.want, outcomes(r.events))
+		})
+	}
+}

@@ -70,6 +70,7 @@ func (b *batch) pair(steps []*Step) {
 		matchBy((*Step).contentKey, steps)
 		pairWithoutTokens(steps)
 	}
+	pairEmptyCalls(steps)
 	for _, s := range steps {
 		if !s.HasOwnEvent() || !b.severalScopes(s) {
 			continue
@@ -134,6 +135,43 @@ func pairWithoutTokens(steps []*Step) {
 	}
 }
 
+// pairEmptyCalls finds the spans that are labeled as LLM calls, but say nothing about a call and only accompany one, for example
+// to read its stream. The two spans can be in different traces. An empty span without such a call is counted, and so is its error
+// if the call has none.
+func pairEmptyCalls(steps []*Step) {
+	type origin struct {
+		process, scope, bot, chat string
+		failed                    bool
+	}
+	originOf := func(s *Step) origin {
+		return origin{s.Process(), s.Scope(), s.Bot(), s.Text(span.Chat), s.ReportedError() != ""}
+	}
+	empty := map[origin][]*Step{}
+	for _, s := range filter(steps, (*Step).isEmptyCall) {
+		empty[originOf(s)] = append(empty[originOf(s)], s)
+	}
+	if len(empty) == 0 {
+		return
+	}
+	calls := map[origin][]*Step{}
+	for _, s := range steps {
+		if s.IsChatCall() && !s.isEmptyCall() {
+			calls[originOf(s)] = append(calls[originOf(s)], s)
+		}
+	}
+	for of, outer := range empty {
+		matchWithin(calls[of], outer, (*Step).RunningAt)
+	}
+}
+
+// isEmptyCall reports whether the span of a chat call has no model, provider, tokens or messages.
+func (s *Step) isEmptyCall() bool {
+	if !s.IsChatCall() || span.ModelOf(s) != "" || s.Text(span.Provider) != "" {
+		return false
+	}
+	return !span.HasTokens(s) && !span.HasOutput(s) && s.LastRole() == ""
+}
+
 // twin returns the span of an earlier request that s duplicates, or nil. A candidate must have the
 // given key, come from another instrumentation and be running at the midpoint of s. The candidate
 // that is closest in time is chosen.
@@ -160,24 +198,29 @@ func (s *Step) distance(seen *seenStep) float64 {
 }
 
 // match takes the steps of two instrumentations and marks those that report the same call as
-// duplicates. The list with the shorter spans is treated as the inner list. Each inner step is
-// paired with an outer step that is running at its midpoint. Choosing the outer step that ends
-// first leaves the fewest steps unpaired. Midpoints are compared instead of boundaries because
-// clocks are rounded to milliseconds and some instrumentations end their spans late.
+// duplicates. The list with the shorter spans is treated as the inner list. Midpoints are compared
+// instead of boundaries because clocks are rounded to milliseconds and some instrumentations end
+// their spans late.
 func match(inner, outer []*Step) {
 	if meanDuration(inner) > meanDuration(outer) {
 		inner, outer = outer, inner
 	}
+	matchWithin(inner, outer, (*Step).Midpoint)
+}
+
+// matchWithin pairs each inner step with an outer step that is running at the inner step's time, and marks the outer step as a
+// duplicate. Choosing the outer step that ends first leaves the fewest steps unpaired.
+func matchWithin(inner, outer []*Step, at func(*Step) uint64) {
 	slices.SortFunc(inner, func(a, b *Step) int {
-		return cmp.Or(cmp.Compare(a.Midpoint(), b.Midpoint()), cmp.Compare(a.ID(), b.ID()))
+		return cmp.Or(cmp.Compare(at(a), at(b)), cmp.Compare(a.ID(), b.ID()))
 	})
 	slices.SortFunc(outer, func(a, b *Step) int { return cmp.Or(cmp.Compare(a.Start(), b.Start()), cmp.Compare(a.ID(), b.ID())) })
 	var open byEnd
 	for _, s := range inner {
-		for ; len(outer) > 0 && outer[0].Start() <= s.Midpoint(); outer = outer[1:] {
+		for ; len(outer) > 0 && outer[0].Start() <= at(s); outer = outer[1:] {
 			heap.Push(&open, outer[0])
 		}
-		for len(open) > 0 && open[0].End() < s.Midpoint() {
+		for len(open) > 0 && open[0].End() < at(s) {
 			heap.Pop(&open)
 		}
 		if len(open) > 0 {

@@ -124,6 +124,23 @@ func (s *Step) isLastWithin(o *Step) bool {
 	return o != nil && o.inner[len(o.inner)-1] == s
 }
 
+// clockRounding is how much two measurements of the same time can differ, because some SDKs count in milliseconds.
+const clockRounding = 2 * time.Millisecond
+
+// TimedSpan returns the span that provides the duration of a call, or nil. A span that is shorter than the time to the first
+// chunk covers only a part of the call, such as the creation of the stream, so a duplicate takes its place.
+func (s *Step) TimedSpan() *Step {
+	firstChunk, _ := span.SecondsToFirstChunk(s)
+	for o := s; o != nil; o = o.outer {
+		for _, timed := range append([]*Step{o}, o.twins...) {
+			if timed.Duration().Seconds() >= firstChunk-clockRounding.Seconds() {
+				return timed
+			}
+		}
+	}
+	return nil
+}
+
 // minHangTime is how long a canceled LLM call must have gone without a response to count as failed.
 const minHangTime = 10 * time.Second
 

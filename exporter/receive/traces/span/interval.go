@@ -27,3 +27,13 @@ func (s *Span) Duration() time.Duration {
 
 // Midpoint returns the middle of the span's time range in Unix nanoseconds.
 func (s *Span) Midpoint() uint64 { return s.start + uint64(s.Duration())/2 }
+
+// RunningAt returns a time at which the span's work was in progress. That is the midpoint, unless an event follows the span's end.
+func (s *Span) RunningAt() uint64 {
+	for _, e := range s.events {
+		if e.at > s.end {
+			return e.at
+		}
+	}
+	return s.Midpoint()
+}

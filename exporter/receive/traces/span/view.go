@@ -62,14 +62,20 @@ func HasTokens(v View) bool {
 	return in+out > 0
 }
 
+// SecondsToFirstChunk returns the time from the start of an LLM call to the first chunk of its response.
+func SecondsToFirstChunk(v View) (float64, bool) {
+	if milliseconds, ok := v.Amount(FirstChunkMillis); ok {
+		return milliseconds / 1000, true
+	}
+	return v.Amount(FirstChunk)
+}
+
 // HasOutput reports whether the span shows that a model has produced output. A stream that is
 // canceled usually has no token counts, but it may have the time of its first chunk or the text so far.
 func HasOutput(v View) bool {
 	s := v.step()
 	outputTokens, _ := v.Amount(OutputTokens)
-	seconds, _ := v.Amount(FirstChunk)
-	milliseconds, _ := v.Amount(FirstChunkMillis)
-	hasFirstChunk := seconds > 0 || milliseconds > 0
+	firstChunk, _ := SecondsToFirstChunk(v)
 	ranToEnd := s.Succeeded() && s.HasFinalAnswer()
-	return outputTokens > 0 || hasFirstChunk || ranToEnd || s.attrs.flag(hasReplyAttribute)
+	return outputTokens > 0 || firstChunk > 0 || ranToEnd || s.attrs.flag(hasReplyAttribute)
 }
