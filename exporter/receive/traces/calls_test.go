@@ -2,6 +2,7 @@ package traces
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -17,8 +18,8 @@ func TestDurationComesOnlyFromASpanThatLastsUntilTheFirstChunk(t *testing.T) {
 		want  string
 	}{
 		"event after the end":     {[]testSpan{{"a/1", 0, 50, late}}, "<nil>"},
-		"attribute after the end": {[]testSpan{{"a/1", 0, 50, chats.With("gen_ai.server.time_to_first_token", 53)}}, "<nil>"},
-		"rounded clock":           {[]testSpan{{"a/1", 0, 399, late}}, "0.399"},
+		"attribute after the end": {[]testSpan{{"a/1", 0, 50, chats.With("gen_ai.server.time_to_first_token", 56)}}, "<nil>"},
+		"rounded clock":           {[]testSpan{{"a/1", 0, 396, late}}, "0.396"},
 		"chunk within the span":   {[]testSpan{{"a/1", 0, 900, late}}, "0.9"},
 		"inner span ends early":   {[]testSpan{{"a/1", 0, 900, late}, {"b/2<1", 10, 50, chats}}, "0.9"},
 		"both spans end early":    {[]testSpan{{"a/1", 0, 60, late}, {"b/2<1", 10, 50, chats}}, "<nil>"},
@@ -35,11 +36,12 @@ func TestDurationComesOnlyFromASpanThatLastsUntilTheFirstChunk(t *testing.T) {
 }
 
 func TestRecordedCallsLastUntilTheirFirstChunk(t *testing.T) {
+	const rounding = uint64(5 * time.Millisecond)
 	for name, requests := range recordedInstrumentations(t) {
 		var memory Memory
 		translator := Translator{Emit: func(s *Step, e *event.Event, _ []byte) {
 			if e.HasDuration && e.HasFirstChunk {
-				require.GreaterOrEqual(t, e.Duration, e.FirstChunk, "span %q of %s", s.Name(), name)
+				require.GreaterOrEqual(t, e.Duration+rounding, e.FirstChunk, "span %q of %s", s.Name(), name)
 			}
 		}}
 		for _, request := range requests {

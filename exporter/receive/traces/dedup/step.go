@@ -125,7 +125,7 @@ func (s *Step) isLastWithin(o *Step) bool {
 }
 
 // clockRounding is how much two measurements of the same time can differ, because some SDKs count in milliseconds.
-const clockRounding = 2 * time.Millisecond
+const clockRounding = 5 * time.Millisecond
 
 // TimedSpan returns the span that provides the duration of a call, or nil. A span that is shorter than the time to the first
 // chunk covers only a part of the call, such as the creation of the stream, so a duplicate takes its place.
