@@ -1,6 +1,6 @@
 // Models' APIs in the formats of OpenAI, Anthropic, Gemini and Bedrock, which keep what is true of each call.
 // Each answer has other numbers of tokens. A request with tools is answered with a use of the first one, and a prompt that
-// is "fail" with an error.
+// is "fail" with an error. A streamed chat completion for the prompt "stop" stalls after its first text, so the client must abort it.
 
 const cached = 40, reasoning = 3
 
@@ -23,7 +23,8 @@ export function answer(path, body, calls) {
     return {json: {object: 'list', model: body.model, data, usage: {prompt_tokens: input, total_tokens: input}}}
   }
   if (path.endsWith('/chat/completions')) {
-    call('chat', 'openai', body.model, {...tokens, reasoning_tokens: reasoning})
+    const stalls = body.stream && body.messages.at(-1).content === 'stop'
+    call('chat', 'openai', body.model, stalls ? {} : {...tokens, reasoning_tokens: reasoning})
     if (failed) return {status: 400, json: {error: {message: 'It failed.', type: 'invalid_request_error'}}}
     const usage = {prompt_tokens: input, completion_tokens: output, total_tokens: input + output, prompt_tokens_details: {cached_tokens: cached}, completion_tokens_details: {reasoning_tokens: reasoning}}
     const message = tool ? {role: 'assistant', content: null, tool_calls: [{index: 0, id: `call_${n}`, type: 'function', function: {name: tool, arguments: JSON.stringify(where)}}]} : {role: 'assistant', content: say}
@@ -33,7 +34,9 @@ export function answer(path, body, calls) {
     const chunk = (choices, usage) => ({...base, object: 'chat.completion.chunk', choices, ...(body.stream_options?.include_usage && {usage: usage ?? null})})
     const first = tool ? {role: 'assistant', content: null, tool_calls: [{...message.tool_calls[0], function: {name: tool, arguments: ''}}]} : {role: 'assistant', content: ''}
     const next = tool ? {tool_calls: [{index: 0, function: {arguments: JSON.stringify(where)}}]} : {content: say}
-    return {events: [chunk([{index: 0, delta: first, finish_reason: null}]), chunk([{index: 0, delta: next, finish_reason: null}]), chunk([{index: 0, delta: {}, finish_reason}]), ...(body.stream_options?.include_usage ? [chunk([], usage)] : []), '[DONE]']}
+    const start = [chunk([{index: 0, delta: first, finish_reason: null}]), chunk([{index: 0, delta: next, finish_reason: null}])]
+    if (stalls) return {events: start, stalls}
+    return {events: [...start, chunk([{index: 0, delta: {}, finish_reason}]), ...(body.stream_options?.include_usage ? [chunk([], usage)] : []), '[DONE]']}
   }
   if (path.endsWith('/responses')) {
     call('chat', 'openai', body.model, {...tokens, reasoning_tokens: reasoning})

@@ -5,7 +5,8 @@
 //
 //   tools, agents  The tools and agents that the program uses.
 //   sends          Differences between the spans and the calls that the mock received, by call number or for "all" calls.
-//                  null means that the instrumentation omits the field or the whole call.
+//                  null means that the instrumentation omits the field or the whole call. The duration "too short" means
+//                  that the spans cover only a part of the call.
 //   env            Variables that a Python or Java program needs in addition to the standard SDK variables in
 //                  deploy/docs/how-to/send-traces.md.
 //   more           Additional packages, which the compatibility table does not list.
@@ -15,6 +16,7 @@ import {spawn} from 'node:child_process'
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {createServer} from 'node:http'
 import {tmpdir} from 'node:os'
+import {setTimeout as wait} from 'node:timers/promises'
 import {answer} from './mock.mjs'
 import {traces} from './otlp.mjs'
 import {program} from './program.mjs'
@@ -24,6 +26,8 @@ const read = path => JSON.parse(readFileSync(new URL(path, import.meta.url)))
 const versions = read('package.json').dependencies
 const home = `http://127.0.0.1:${process.env.PORT ?? 21400}`
 let calls, requests // of the program that runs
+// Every call takes at least this many seconds. The mock waits half of the time before the headers, and half before the rest of the response.
+const duration = 0.4
 
 const server = createServer(async (req, res) => {
   const body = Buffer.concat(await req.toArray()), text = body.toString(), path = req.url.split('?')[0]
@@ -36,11 +40,14 @@ const server = createServer(async (req, res) => {
     const type = req.headers['content-type'] ?? 'application/json'
     return res.setHeader('Content-Type', type).end(type.endsWith('json') ? '{}' : '')
   }
-  const {status = 200, headers, json, events} = answer(path, /^{/.test(text) ? JSON.parse(text) : {}, calls)
-  if (json) return res.writeHead(status, {'Content-Type': 'application/json', ...headers}).end(JSON.stringify(json))
-  res.writeHead(status, {'Content-Type': 'text/event-stream'})
-  for (const e of events) res.write(`${e.type ? `event: ${e.type}\n` : ''}data: ${e === '[DONE]' ? e : JSON.stringify(e)}\n\n`)
-  res.end()
+  const {status = 200, headers, json, events, stalls} = answer(path, /^{/.test(text) ? JSON.parse(text) : {}, calls)
+  await wait(duration * 500)
+  res.writeHead(status, {'Content-Type': json ? 'application/json' : 'text/event-stream', ...headers}).flushHeaders()
+  const parts = json ? [JSON.stringify(json)] : events.map(e => `${e.type ? `event: ${e.type}\n` : ''}data: ${e === '[DONE]' ? e : JSON.stringify(e)}\n\n`)
+  if (parts.length > 1) res.write(parts.shift())
+  await wait(duration * 500)
+  res.write(parts.join(''))
+  if (!stalls) res.end()
 })
 
 // Every address is that of the mock, and detectors of clouds and the vendors' own telemetry are off.
@@ -93,7 +100,7 @@ function truth({tools = [], agents = {}, sends = {}, prices}) {
     const own = sends[i + 1]
     if (own === null) return []
     if (prices?.[call.model] && !call.error) call.cost = cost(call, prices[call.model])
-    return [Object.fromEntries(Object.entries({...call, ...sends.all, ...own}).filter(([, value]) => value !== null))]
+    return [Object.fromEntries(Object.entries({...call, duration, ...sends.all, ...own}).filter(([, value]) => value !== null))]
   })
   return [...told, ...tools.map(tool => ({type: 'tool.called', tool})), ...Object.entries(agents).flatMap(([agent, results]) => [results].flat().map(result => ({type: 'agent.finished', agent, result})))]
 }
@@ -103,8 +110,8 @@ function cost({input_tokens, cache_read_tokens = 0, output_tokens = 0}, [input, 
   return +(((input_tokens - cache_read_tokens) * input + cache_read_tokens * cache + output_tokens * output) / 1e6).toFixed(12)
 }
 
-// Recordings leave out what names the machine, and long texts.
-const withoutStack = (_, v) => typeof v === 'string' ? v.replace(/(\\n|\n)\s+at .*|Traceback \(most recent .*/s, '') : v
+// Recordings leave out what names the machine, and long texts. The start of the first stack frame stays, because the receiver looks for it.
+const withoutStack = (_, v) => typeof v === 'string' ? v.replace(/((?:\\n|\n)\s+at ).*|Traceback \(most recent .*/s, '$1') : v
 const short = a => !/^(input|output)\.value$|stack_?trace/.test(a.key) && JSON.stringify(a).length < 3000 && !['{}', '{"stringValue":""}'].includes(JSON.stringify(a.value))
 function tidy(request) {
   for (const {resource, scopeSpans} of request.resourceSpans) {

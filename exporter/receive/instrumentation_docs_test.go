@@ -53,7 +53,7 @@ func TestCompatibilityTableInDocsIsCurrent(t *testing.T) {
 		unmarshalFile(t, path, &recorded)
 		events := recorded.Events // TestInstrumentations checks these, unless the recording is in knownGaps
 		if knownGaps[name] != "" {
-			events = replayedEvents(t, recorded.Requests)
+			events = replayedEvents(t, recorded.Requests, recorded.Events)
 		}
 		note := notes[name]
 		rows = append(rows, []string{
@@ -118,20 +118,20 @@ func TestCompatibilityNotesCoverSettingsAndGaps(t *testing.T) {
 		if len(p.Env) > 0 {
 			require.NotEmpty(t, notes[p.Name].Setup, "%s needs extra variables, so its note must link to setup instructions", p.Name)
 		}
-		if strings.Contains(string(p.Sends), "null") {
+		if strings.Contains(string(p.Sends), "null") || strings.Contains(string(p.Sends), "too short") {
 			require.NotEmpty(t, notes[p.Name].Gaps, "%s omits data, so its note must describe the gap", p.Name)
 		}
 	}
 }
 
 // replayedEvents sends recorded requests to a new receiver and returns the resulting events.
-func replayedEvents(t *testing.T, requests []json.RawMessage) (events []map[string]any) {
+func replayedEvents(t *testing.T, requests []json.RawMessage, expected []map[string]any) (events []map[string]any) {
 	t.Helper()
 	r := newReceiver(t, Config{})
 	for _, request := range requests {
 		require.Equal(t, http.StatusOK, r.post("/v1/traces", string(request), "Content-Type", jsonType).Code)
 	}
-	for line := range strings.Lines(r.normalizedEvents()) {
+	for line := range strings.Lines(r.normalizedEvents(expected)) {
 		var e map[string]any
 		require.NoError(t, json.Unmarshal([]byte(line), &e))
 		events = append(events, e)
@@ -144,6 +144,7 @@ func countedData(events []map[string]any) string {
 	var list []string
 	for _, data := range []struct{ name, kind, field string }{
 		{"LLM calls", "llm.called", "model"},
+		{"durations", "llm.called", "duration"},
 		{"tokens", "llm.called", "input_tokens"},
 		{"cached tokens", "llm.called", "cache_read_tokens"},
 		{"reasoning tokens", "llm.called", "reasoning_tokens"},

@@ -54,7 +54,7 @@ func TestConventionsYieldSameEventsInBothEncodings(t *testing.T) {
 			}
 			golden.Equal(t, path, want, r.Payloads())
 
-			together := r.normalizedEvents()
+			together := r.normalizedEvents(nil)
 			r = newReceiver(t, Config{})
 			spans := parseOTLPJSON(t, request).ResourceSpans[0]
 			each := spans.ScopeSpans[0].Spans
@@ -64,7 +64,7 @@ func TestConventionsYieldSameEventsInBothEncodings(t *testing.T) {
 				require.Equal(t, http.StatusOK, resp.Code)
 				require.Empty(t, resp.Body.String())
 			}
-			require.Equal(t, together, r.normalizedEvents()) // ignores chat and agent, which can be inherited from a parent span
+			require.Equal(t, together, r.normalizedEvents(nil)) // ignores chat and agent, which can be inherited from a parent span
 		})
 	}
 }
@@ -151,7 +151,7 @@ func TestInstrumentations(t *testing.T) {
 			for _, request := range recorded.Requests {
 				require.Equal(t, http.StatusOK, r.post("/v1/traces", string(request), "Content-Type", jsonType).Code)
 			}
-			want, got := sortedLines(t, recorded.Events), r.normalizedEvents()
+			want, got := sortedLines(t, recorded.Events), r.normalizedEvents(recorded.Events)
 			if why, hasGap := knownGaps[name]; hasGap {
 				require.NotEqual(t, want, got, "the events are correct now, so remove %q from knownGaps", why)
 				t.Skip(why)
@@ -161,9 +161,32 @@ func TestInstrumentations(t *testing.T) {
 	}
 }
 
-// normalizedEvents returns the stored events as sorted text, without the names and durations that
-// vary between runs.
-func (r *receiver) normalizedEvents() string {
+// mockDuration returns the seconds that the mock took for each LLM call, or 0 if the expected events have no durations.
+func mockDuration(expected []map[string]any) float64 {
+	for _, e := range expected {
+		if seconds, ok := e["duration"].(float64); ok {
+			return seconds
+		}
+	}
+	return 0
+}
+
+// comparedDuration returns the mock's duration if a call's duration is consistent with it, and otherwise says how they differ.
+func comparedDuration(seconds, mock float64) any {
+	const rounding, maxClientTime = 0.005, 20 // a client's first call also loads its modules
+	switch {
+	case seconds < mock-rounding:
+		return "too short"
+	case seconds > mock+maxClientTime:
+		return "too long"
+	}
+	return mock
+}
+
+// normalizedEvents returns the stored events as sorted text, in the form of the expected events and without the values
+// that vary between runs.
+func (r *receiver) normalizedEvents(expected []map[string]any) string {
+	mock := mockDuration(expected)
 	var all []map[string]any
 	for _, m := range r.Stored() {
 		var e struct {
@@ -175,8 +198,12 @@ func (r *receiver) normalizedEvents() string {
 			continue
 		}
 		d := e.Data
+		seconds, hasDuration := d["duration"].(float64)
 		for _, name := range []string{"bot", "channel", "chat", "duration", "time_to_first_chunk"} {
 			delete(d, name)
+		}
+		if e.Type == "bot.llm.called" && hasDuration && mock > 0 {
+			d["duration"] = comparedDuration(seconds, mock)
 		}
 		d["type"] = strings.TrimPrefix(e.Type, "bot.")
 		if d["type"] == "llm.called" && d["operation"] == nil {

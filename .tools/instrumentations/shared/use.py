@@ -1,5 +1,7 @@
 """What programs do with models."""
 
+import asyncio
+
 
 def weather(city: str) -> str:
     """Tells the weather.
@@ -41,9 +43,12 @@ def anthropic(client):
 
 
 def langchain():
-    """Runs an agent of LangChain with a tool, and calls a model: streamed and with an error."""
+    """Runs an agent of LangChain with a tool, and calls a model: streamed, with an error and with a stop. Then a tool asks for approval."""
     from langchain.agents import create_agent
+    from langchain_core.tools import tool
     from langchain_openai import ChatOpenAI, OpenAIEmbeddings
+    from langgraph.checkpoint.memory import InMemorySaver
+    from langgraph.types import interrupt
 
     model = ChatOpenAI(model="gpt-5-mini", max_retries=0, stream_usage=True)
     create_agent(model, [weather], name="clerk").invoke({"messages": [{"role": "user", "content": "weather?"}]})
@@ -51,6 +56,44 @@ def langchain():
         pass
     fails(lambda: model.invoke("fail"))
     OpenAIEmbeddings(model="text-embedding-3-small", check_embedding_ctx_length=False).embed_query("hello")
+
+    reply = model.stream("stop")
+    next(chunk for chunk in reply if chunk.text)
+    reply.close()
+
+    @tool("weather")
+    def ask_first(city: str) -> str:
+        """Tells the weather."""
+        return interrupt("May I?")
+
+    asker = create_agent(model, [ask_first], name="asker", checkpointer=InMemorySaver())
+    asker.invoke({"messages": [{"role": "user", "content": "weather?"}]}, {"configurable": {"thread_id": "chat"}})
+
+
+def llamaindex():
+    """Runs an agent of LlamaIndex with a tool, calls a model (streamed and with an error), and streams a chat engine's reply."""
+    from llama_index.core.agent.workflow import FunctionAgent
+    from llama_index.core.chat_engine import SimpleChatEngine
+    from llama_index.embeddings.openai import OpenAIEmbedding
+    from llama_index.llms.openai import OpenAI
+
+    def model():
+        return OpenAI(model="gpt-5-mini", max_retries=0, additional_kwargs={"stream_options": {"include_usage": True}})
+
+    async def clerk():
+        await FunctionAgent(name="clerk", llm=model(), tools=[weather]).run("weather?")
+
+    async def chat():
+        reply = await SimpleChatEngine.from_defaults(llm=model()).astream_chat("hello")
+        async for _ in reply.async_response_gen():
+            pass
+
+    asyncio.run(clerk())
+    for _ in model().stream_complete("hello"):
+        pass
+    fails(lambda: OpenAI(model="gpt-5-mini", max_retries=0).complete("fail"))
+    OpenAIEmbedding(model_name="text-embedding-3-small").get_text_embedding("hello")
+    asyncio.run(chat())
 
 
 async def openai_agents():

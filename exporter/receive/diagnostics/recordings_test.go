@@ -32,11 +32,15 @@ var trueWarnings = map[string][]string{
 	"chats/orphans":            {"parent span does not arrive"},
 	"chats/spring-ai":          {noUser},
 
-	"instrumentations/google-adk":                {chatsNotEnabled},
-	"instrumentations/python-adk":                {chatsNotEnabled},
-	"instrumentations/python-agent-framework":    {chatsNotEnabled},
-	"instrumentations/python-dspy-openinference": {noTokens},
-	"instrumentations/python-pydantic-ai":        {chatsNotEnabled},
+	"instrumentations/google-adk":                     {chatsNotEnabled},
+	"instrumentations/langchain-openai-openinference": {chatsNotEnabled},
+	"instrumentations/langchain-openinference":        {chatsNotEnabled},
+	"instrumentations/python-adk":                     {chatsNotEnabled},
+	"instrumentations/python-agent-framework":         {chatsNotEnabled},
+	"instrumentations/python-dspy-openinference":      {noTokens},
+	"instrumentations/python-langchain-openinference": {chatsNotEnabled},
+	"instrumentations/python-langgraph-langsmith":     {chatsNotEnabled},
+	"instrumentations/python-pydantic-ai":             {chatsNotEnabled},
 }
 
 // lateUsers lists the recordings whose user ID arrives only at the end of each call. Their first turns are counted without a user, so the

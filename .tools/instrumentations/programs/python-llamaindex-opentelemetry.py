@@ -1,0 +1,4 @@
+import otel  # noqa: F401, comes first
+import use
+
+use.llamaindex()
