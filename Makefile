@@ -61,7 +61,9 @@ TOOL_VARIABLES := PROMTOOL PROMETHEUS PROMETHEUS_2 ALERTMANAGER AMTOOL NATS_CLI 
 # GOGC=400 saves the compiler 5 to 10% of its CPU time and costs 15% more memory.
 go_build = GOGC=400 CGO_ENABLED=0 $(GO) build
 
-# Go versions before 1.21 fail on go.mod with a confusing error. Later versions download the required toolchain themselves.
+# Go versions before 1.21 fail on go.mod with a confusing error. Later versions download the required toolchain themselves, even if
+# their distribution has turned that off.
+export GOTOOLCHAIN := auto
 .PHONY: go
 go:
 	@needs=$$(sed -n 's/^go \([0-9]*\.[0-9]*\).*/\1/p' go.mod); \
