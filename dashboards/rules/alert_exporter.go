@@ -259,7 +259,8 @@ func exporterAlerts() []alertSpec {
 				Where(">", 0)
 		}, Alert{
 			Summary: "Job {{ $labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low " +
-				`or not updating.{{ with index $labels "stream" }} Check the stream {{ . }}.{{ end }}`,
+				`or not updating.{{ with index $labels "stream" }} Check the stream {{ . }}.{{ end }}` +
+				`{{ if eq $labels.setting "` + self.AdviceWaiting + `" }} All KPI alerts are blind until it is back.{{ end }}`,
 			Description: "The exporter reports the problem \"{{ $labels.setting }}\" for a NATS stream. Its status page has the details, " +
 				"and the runbook has the remedy.",
 			Meaning: "Published events do not reach the exporter. The stream may not be configured to store the NATS " +

@@ -324,7 +324,7 @@ groups:
         annotations:
           summary: >-
             Job {{ $labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low or not updating.
-            {{- with index $labels "stream" }} Check the stream {{ . }}.{{ end }}
+            {{- with index $labels "stream" }} Check the stream {{ . }}.{{ end }}{{ if eq $labels.setting "waiting" }} All KPI alerts are blind until it is back.{{ end }}
           description: >-
             The exporter reports the problem "{{ $labels.setting }}" for a NATS stream. Its status page has the details, and the runbook has the remedy.
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
