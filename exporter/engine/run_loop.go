@@ -60,9 +60,7 @@ func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 		return err
 	}
 	if e.loadErr != nil && info.First > 1 {
-		return fmt.Errorf("%w, and the stream has already deleted the messages before sequence %d; restore a backup if you have one; "+
-			"alternatively, %s", e.loadErr,
-			info.First, RecountHint)
+		return fmt.Errorf("%w, and %s; restore a backup if you have one; alternatively, %s", e.loadErr, missingStart(info), RecountHint)
 	}
 	e.loadErr = nil
 	e.tailMissingSince = time.Time{}
@@ -87,6 +85,14 @@ func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 		e.applyBatch(b)
 	})
 	return cmp.Or(context.Cause(ctx), err)
+}
+
+// missingStart says why a stream cannot be counted from its first message.
+func missingStart(info stream.Info) string {
+	if c := info.Cursor; c != nil && c.Limit.Stream != "" {
+		return fmt.Sprintf("stream %s does not reach back as far as the other streams", c.Limit.Stream)
+	}
+	return fmt.Sprintf("the stream has already deleted the messages before sequence %d", info.First)
 }
 
 // backoff implements exponential backoff. It adds jitter so that replicas do not all reconnect at
