@@ -222,6 +222,7 @@ func (s *Source) findCopies(ctx context.Context, current *leaderInfo, upstream *
 	if err != nil {
 		return copies{}, errOriginNoAnswer
 	}
+	handle.CachedInfo().Config.AllowDirect = false // makes GetMsg ask the leader, because the NATS user may lack DIRECT.GET
 	var found copies
 	for _, subject := range subjects {
 		for low, high := uint64(1), current.State.LastSeq+1; low <= high; {

@@ -268,7 +268,10 @@ func TestUncopiedSourceIsReportedUntilTheCopyIsRecreated(t *testing.T) {
 	d.recreate()
 	require.Empty(t, recreation(d.running()), "an empty origin has lost nothing")
 	d.skipTwo()
+	directGets, err := d.nc.SubscribeSync("$JS.API.DIRECT.GET.>")
+	require.NoError(t, err)
 	d.requireProblem(deskIsNotCopied)
+	require.ErrorIs(t, errorOf(directGets.NextMsg(0)), nats.ErrTimeout, "the documented permissions lack direct gets")
 
 	require.NoError(t, api(t, d.nc).DeleteStream(t.Context(), streamName))
 	combined := createCombined(t, d.nc, "DESK")
