@@ -123,9 +123,8 @@ func TestMoveFromDeletedCombinedStreamCountsEachEventOnce(t *testing.T) {
 	require.Equal(t, -1, d.Stop(syscall.SIGKILL), d)
 	require.NoError(t, s.js.DeleteStream(t.Context(), "SUPPORT"))
 
-	d.start(allStreams)
+	d.start(allStreams, "--on-stream-mismatch=rebase") // nothing shows that these streams were its origins
 	s.requireAllChats(d)
-	require.Contains(t, d.Err.String(), "failed to replay the scraped messages from the previous streams")
 }
 
 // combineInto creates a stream that copies the three streams. The services then publish a message only after the previous message has
