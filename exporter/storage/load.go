@@ -101,6 +101,12 @@ func restoreCounters(cp *engine.Checkpoint, sections []collectors.RawSection) ([
 	return collectors.RestoreCounters(cfg.KPIs, sections)
 }
 
+// LoadHeader returns the newest intact checkpoint in dir without its sections. It does not lock the directory.
+func LoadHeader(dir string) (*engine.Checkpoint, error) {
+	cp, _, err := readNewestSections(dir, func(string) bool { return false })
+	return cp, err
+}
+
 // readNewestSections calls readSections for the newest intact checkpoint in dir.
 func readNewestSections(dir string, wanted func(name string) bool) (cp *engine.Checkpoint, sections []collectors.RawSection, err error) {
 	paths, err := List(dir)

@@ -99,10 +99,10 @@ func (f *SettingFlags) Config(warn WarnFunc) (config.Config, error) {
 		}
 	}
 	if f.storagePath != nil && *f.storagePath != "" {
-		stored, err := storedHeader(*f.storagePath)
+		stored, err := storage.LoadHeader(CheckpointDir(*f.storagePath))
 		switch {
 		case err == nil:
-			f.stored = stored
+			f.stored = *stored
 			cfg = cfg.InheritFrom(stored.Fingerprint)
 		case Inherited("BOT_EXPORTER_STORAGE_PATH", *f.storagePath): // Container images set the variable even if there is no state.
 		case errors.Is(err, engine.ErrNoCheckpoint): // The status page suggests the flag as soon as the exporter has started.
@@ -112,19 +112,6 @@ func (f *SettingFlags) Config(warn WarnFunc) (config.Config, error) {
 		}
 	}
 	return cfg, cfg.Validate()
-}
-
-// storedHeader returns the header of the newest checkpoint under a storage path.
-func storedHeader(state string) (engine.Checkpoint, error) {
-	paths, err := storage.List(CheckpointDir(state))
-	if err == nil && len(paths) == 0 {
-		err = engine.ErrNoCheckpoint
-	}
-	if err != nil {
-		return engine.Checkpoint{}, err
-	}
-	info, err := storage.Inspect(paths[0])
-	return info.Header, err
 }
 
 // WarnIfTZIgnored warns if TZ names a zone other than UTC and no time zone is configured.
