@@ -157,7 +157,8 @@ func newFeedback(d deps) *Module {
 			changes.Inc(f.Pair, f.ChangedFrom, f.Rating)
 		},
 		Signals: []Signal{
-			signal("feedback ratings", All(Feedback), FeedbackRatings, ChatsFeedback).from(event.FeedbackGiven).reveals(AspectRating).inColumn("rating"),
+			signal("feedback ratings", All(Feedback), FeedbackRatings, ChatsFeedback).from(event.FeedbackGiven).
+				reveals(AspectRating).inColumn("rating"),
 			signal("responses that are marked as reviewable", All(ReviewableResponses)).inferred(),
 		},
 		KPIs:        []KPI{RatedResponses, PositiveFeedback, NegativeFeedback, NeutralFeedback, NoFeedback, PositiveShare, ChatsByRatings},

@@ -15,7 +15,7 @@ type Signal struct {
 	Name     string       // a plural noun that completes the sentence "The input has no ..."
 	Evidence Count        // positive if the input has the signal
 	Reveals  Aspect       // what the signal tells about a chat's success or cost; 0 for most signals
-	Kinds    []event.Kind // the events that supply the signal, if they are all that it needs
+	Kinds    []event.Kind // the kinds of events of which the signal needs at least one; may be nil
 	Reason   string       // why the signal is missing, as a clause; empty if the input simply lacks it
 	// HasDefault is set if an event always has a value for the signal, even if it is only a default.
 	// Such a signal can be missing only from input that was not written as events, such as a chat log.
@@ -118,7 +118,7 @@ func userIDs(metrics ...*metric.Def) Signal {
 
 // chatOutcomes returns the signal for series that are meaningless unless a chat can fail.
 func chatOutcomes(c Count) Signal {
-	return Signal{Name: "chat outcomes", HiddenBy: AlwaysAnswered, series: c.Series}
+	return Signal{Name: "chat outcomes", HiddenBy: AlwaysAnswered, series: c.Series}.from(event.HandoverRequested)
 }
 
 // containedOutcomes returns the signal for series that are meaningless unless an answered chat can fail.
@@ -168,7 +168,7 @@ func (k KPI) Needs(s *Signal) bool {
 // HoldsForSample reports whether the KPI is an average or a share of the signal's own events, so that some of them are enough. That
 // does not hold for handovers, because a request without its reply counts as missed.
 func (k KPI) HoldsForSample(s *Signal) bool {
-	isHandover := s.Reveals == AspectHandover || slices.Contains(s.Kinds, event.HandoverAccepted)
+	isHandover := slices.Contains(s.Kinds, event.HandoverRequested) || slices.Contains(s.Kinds, event.MessageOperator)
 	return !isHandover && KPI{Numerator: k.Numerator}.Needs(s) && KPI{Numerator: k.Denominator}.Needs(s)
 }
 

@@ -90,7 +90,7 @@ func (e *Engine) applyMessage(m *stream.Message, decoded *decodedMessage) {
 
 // applyEvent applies one of the events of a message.
 func (e *Engine) applyEvent(m *stream.Message, result *mapping.Result) collectors.Disposition {
-	if e.set.Clock() == 0 && e.status.stream.First > 1 {
+	if e.set.Clock() == 0 && e.status.stream.LacksOldChats() {
 		e.recorder.StartsLate(m.Time)
 	}
 	disposition := e.set.Apply(m.Time, &result.Event, result.Reject)

@@ -81,6 +81,7 @@ func cursorOf(at stream.Position) *stream.Cursor {
 // changeList returns a cursor for the named streams, and records which streams join or leave the list at the given time.
 func changeList(known *stream.Cursor, names []string, now int64) *stream.Cursor {
 	c := &stream.Cursor{First: known.First, Limit: known.Limit, GapUntil: known.GapUntil, IdleUntil: known.IdleUntil}
+	c.HasAllChats = known.HasAllChats
 	for _, g := range known.Gaps {
 		if g.Until == stream.Ongoing && slices.Contains(names, g.Stream) {
 			g.Until = now
@@ -214,16 +215,18 @@ func (m *merger) replaceAll(ctx context.Context, at stream.Position, resume *str
 	case counted == nil: // It may have been a copy, whose messages must not be counted again.
 		mismatch.Resume = resume
 		mismatch.Details += "; in this case, rebase counts only the messages that are newer than the counted ones"
-	case counted.Created.Equal(at.Created) && slices.ContainsFunc(m.inputs, func(in *input) bool { return hasOrigin(&counted.Config, in.opts.Stream) }):
+	case counted.Created.Equal(at.Created) && m.listsOriginOf(&counted.Config):
 		return &stream.Mismatch{Field: stream.FieldStreams, Want: at.Stream, Have: m.opts.Stream, Resume: resume}
 	}
 	return mismatch
 }
 
-// hasOrigin reports whether a stream gets messages from the named origin.
-func hasOrigin(c *jetstream.StreamConfig, origin string) bool {
-	isOrigin := func(s *jetstream.StreamSource) bool { return s != nil && s.Name == origin }
-	return isOrigin(c.Mirror) || slices.ContainsFunc(c.Sources, isOrigin)
+// listsOriginOf reports whether a stream copies its messages from a listed stream.
+func (m *merger) listsOriginOf(c *jetstream.StreamConfig) bool {
+	isListed := func(s *jetstream.StreamSource) bool {
+		return s != nil && slices.Contains(stream.SplitList(m.opts.Stream), s.Name)
+	}
+	return isListed(c.Mirror) || slices.ContainsFunc(c.Sources, isListed)
 }
 
 func unrelatedStreams(counted, configured string) *stream.Mismatch {

@@ -99,12 +99,12 @@ func TestReturningStreamContinuesWhereItLeft(t *testing.T) {
 					return c
 				}
 				tm.restore("A", "{}", hoursAgo(9, 7)...)
-				tm.restore("B", "{}", hoursAgo(8)...)
+				tm.restore("B", reply, hoursAgo(8)...)
 				tm.restore("C", "{}", hoursAgo(9)...)
 				start("A,B,C", "a=2 b=1 c=1 lost=0").stop()
 
 				tm.restore("A", "{}", hoursAgo(9, 7, 3)...)
-				tm.restore("B", "{}", hoursAgo(8, 5, 4)...)
+				tm.restore("B", reply, hoursAgo(8, 5, 4)...)
 				c := start(without, "a=3 b=1 c=1 lost=0")
 				require.Equal(t, []string{"Stream B has not been counted since " + hoursAgo(7)[0].UTC().Format("2006-01-02 15:04") +
 					" UTC, so the KPIs of that time lack its events."}, c.warnings(hoursAgo(9)[0], time.Time{})[:1])
@@ -117,6 +117,21 @@ func TestReturningStreamContinuesWhereItLeft(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestReturningHelpDeskStartsNoChats(t *testing.T) {
+	t.Parallel()
+	tm := newBackdatedTeam(t)
+	tm.restore("A", reply, hoursAgo(9)...)
+	tm.restore("B", "{}", hoursAgo(8)...)
+	tm.count("A,B", "a=1 b=1 lost=0")
+	tm.restore("A", reply, hoursAgo(9, 3)...)
+	tm.count("A", "a=2 b=1 lost=0")
+	tm.restore("B", "{}", hoursAgo(8, 5, 2)...)
+	c := tm.start("A,B")
+	c.waitCounts("a=2 b=2 lost=0")
+	require.Contains(t, c.log.String(), `closed while the stream was not listed" stream=B first_sequence=2`)
+	require.True(t, c.Position().Cursor.HasGapAt(hoursAgo(5)[0].UnixNano()))
 }
 
 func TestRolledBackStreamLeavesAGapInTheHistory(t *testing.T) {

@@ -137,6 +137,13 @@ type counter struct {
 	stop func()
 }
 
+// teamMapping makes each message a user's message, unless it has its own type.
+func teamMapping(t *testing.T) *mapping.Program {
+	p, err := mapping.Parse(`{type: "message.user", bot: $subject[0], channel: "web", chat: "1"} + .`)
+	require.NoError(t, err)
+	return p
+}
+
 // start runs an engine on a stream or a list.
 func (tm *team) start(streams string, change ...func(*timing)) *counter {
 	t := tm.t
@@ -145,9 +152,7 @@ func (tm *team) start(streams string, change ...func(*timing)) *counter {
 	cfg.KeyID = "key"
 	cfg.OnMismatch = tm.policy
 	cfg.WatchInterval = 20 * time.Millisecond
-	var err error
-	cfg.Mapping, err = mapping.Parse(`{type: "message.user", bot: $subject[0], channel: "web", chat: "1"} + .`)
-	require.NoError(t, err)
+	cfg.Mapping = teamMapping(t)
 	checkpoints, err := storage.Open(storage.Config{Dir: tm.dir})
 	require.NoError(t, err)
 	c := &counter{t: t, log: &proctest.Output{}, dir: tm.dir}

@@ -16,8 +16,11 @@ var chatKinds = stream.KindsOf(event.ChatStarted, event.ChatEnded, event.Message
 	event.HandoverRequested, event.HandoverAccepted)
 
 const (
-	// maxExamined is how many messages of a stream are translated an extra time to learn which kinds of events it yields.
-	maxExamined = 5000
+	// maxExamined is how many messages of a stream are translated an extra time to learn which kinds of events it yields. A message
+	// that yields an event counts as eventWeight messages, so only a stream with much noise is read that far.
+	maxExamined, eventWeight = 200_000, 40
+	// maxRareMessages is how many messages an empty stream may have had without being taken for a stream of chats.
+	maxRareMessages = 100
 	// firstMessageDelay is how much later than the other streams a restored stream may begin and still count as complete. Its real
 	// creation time is unknown, and a help desk or a survey can be quiet for that long.
 	firstMessageDelay = 24 * time.Hour
@@ -43,17 +46,30 @@ func (m *merger) findHistory(ctx context.Context) (start int64, c stream.Cursor,
 		if err := in.examine(ctx); err != nil {
 			return 0, c, in.blame(err)
 		}
-		if in.kinds&chatKinds != 0 && !m.wasCountedWithout(in, begins[i]) {
+		if in.mayHaveChats() && !m.wasCountedWithout(in, begins[i]) {
 			start = begins[i]
 			c.Limit = stream.HistoryLimit{Stream: in.opts.Stream, Since: start}
 		}
 	}
+	c.HasAllChats = c.Limit.Stream == ""
 	for i, in := range m.inputs {
+		if in.leader.hasDeletedOldest() && (begins[i] <= start || in.mayHaveChats()) {
+			c.HasAllChats = false
+		}
 		if begins[i]-start > int64(stream.MinGap) {
 			c.Gaps = append(c.Gaps, stream.Gap{Stream: in.opts.Stream, Until: begins[i]})
 		}
 	}
 	return start, c, nil
+}
+
+// mayHaveChats reports whether an examined stream yields chatKinds, or has too many unknown messages to rule that out.
+func (in *input) mayHaveChats() bool {
+	if in.kinds != 0 {
+		return in.kinds&chatKinds != 0
+	}
+	state := &in.leader.State
+	return in.examined >= maxExamined || state.Msgs == 0 && state.LastSeq > maxRareMessages
 }
 
 // wasCountedWithout reports whether the exporter has counted the time before a stream's beginning without that stream too.
@@ -67,14 +83,15 @@ func (m *merger) wasCountedWithout(in *input, begins int64) bool {
 // noteLoss records in the cursor that the stream has lost the messages that it stored after the given time, and no longer has.
 func (in *input) noteLoss(c *stream.Cursor, readUntil int64) {
 	gap := stream.Gap{Stream: in.opts.Stream, From: readUntil, Until: in.leader.completeSince(in.mark)}
-	isSame := func(g stream.Gap) bool { return g.Stream == gap.Stream && g.Until >= gap.From }
-	switch i := slices.IndexFunc(c.Gaps, isSame); {
-	case gap.Until <= gap.From:
-	case in.kinds == 0 || in.kinds&chatKinds != 0:
+	if gap.Until <= gap.From {
+		return
+	}
+	if in.kinds == 0 || in.kinds&chatKinds != 0 {
 		c.GapUntil = max(c.GapUntil, gap.Until)
-	case i >= 0:
+	}
+	if i := slices.IndexFunc(c.Gaps, func(g stream.Gap) bool { return g.Stream == gap.Stream && g.Until >= gap.From }); i >= 0 {
 		c.Gaps[i].Until = max(c.Gaps[i].Until, gap.Until)
-	default:
+	} else {
 		c.Gaps = append(c.Gaps, gap)
 	}
 }
@@ -82,7 +99,7 @@ func (in *input) noteLoss(c *stream.Cursor, readUntil int64) {
 // examine reads the stream's first messages until it knows whether they yield chatKinds.
 func (in *input) examine(ctx context.Context) error {
 	isKnown := func() bool { return in.kinds&chatKinds != 0 || in.examined >= maxExamined || in.isDrained() }
-	if in.examined > 0 || isKnown() {
+	if in.kinds != 0 || in.examined > 0 || isKnown() {
 		return nil
 	}
 	defer in.Close() //nolint:errcheck // the server deletes the consumer later
@@ -99,8 +116,12 @@ func (in *input) examine(ctx context.Context) error {
 
 func (in *input) learnKinds(m *stream.Message) {
 	if in.examined < maxExamined && !m.Skip {
+		kinds := in.opts.KindsOf(m)
+		in.kinds |= kinds
 		in.examined++
-		in.kinds |= in.opts.KindsOf(m)
+		if kinds != 0 {
+			in.examined += eventWeight - 1
+		}
 	}
 }
 

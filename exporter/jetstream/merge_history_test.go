@@ -1,6 +1,7 @@
 package jetstream
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -8,7 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
+	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
@@ -75,7 +78,7 @@ func TestHistoryStartsWhereAllStreamsAreComplete(t *testing.T) {
 	}
 }
 
-const rating = `{"type": "csat.submitted", "score": 4}`
+const rating, reply = `{"type": "csat.submitted", "score": 4}`, `{"type": "message.bot"}`
 
 func TestOnlyAStreamOfChatsLimitsTheHistory(t *testing.T) {
 	t.Parallel()
@@ -96,6 +99,45 @@ func TestOnlyAStreamOfChatsLimitsTheHistory(t *testing.T) {
 			require.Len(t, c.warnings(time.Time{}, time.Time{}), 1)
 			require.Empty(t, c.warnings(hoursAgo(3)[0], time.Time{}))
 		})
+	}
+}
+
+func TestStreamThatMayHideChatsLimitsTheHistory(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		payload  string
+		messages int
+		change   func(*team)
+		want     string
+	}{
+		"handover after much noise": {"noise", 2 * maxExamined / eventWeight, func(tm *team) { store(t, tm.nc, "b.x", `{"type": "handover.accepted"}`) }, "a=1 lost=0"},
+		"purged busy stream":        {"{}", 2 * maxRareMessages, func(tm *team) { require.NoError(t, tm.stream("B").Purge(t.Context())) }, "a=1 lost=0"},
+		"purged rare notices":       {"{}", 5, func(tm *team) { require.NoError(t, tm.stream("B").Purge(t.Context())) }, "a=2 lost=0"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			tm := newBackdatedTeam(t)
+			tm.restore("A", "{}", hoursAgo(90)...)
+			tm.restore("B", c.payload, slices.Repeat(hoursAgo(3), c.messages)...)
+			c.change(tm)
+			tm.send("a.x")
+			tm.count("A,B", c.want)
+		})
+	}
+}
+
+func TestOnlyAStreamOfChatsCanLackOldChats(t *testing.T) {
+	t.Parallel()
+	for payload, want := range map[string]bool{rating: false, reply: true} {
+		tm := newBackdatedTeam(t)
+		tm.restore("A", "{}", hoursAgo(90, 2)...)
+		tm.restore("B", payload, hoursAgo(89, 3)...)
+		require.NoError(t, tm.stream("B").Purge(t.Context(), jetstream.WithPurgeSequence(2)))
+		r, err := NewReader(t.Context(), tm.nc, Options{Stream: "A,B", MappingIsConfigured: true, KindsOf: mapping.NewDecoder(teamMapping(t), config.Defaults().Events).KindsOf})
+		require.NoError(t, err)
+		info, err := r.Check(t.Context(), stream.Position{})
+		require.NoError(t, err)
+		require.Equal(t, want, info.LacksOldChats(), payload)
 	}
 }
 
@@ -167,9 +209,7 @@ func TestMessagesThatExpiredUnreadLeaveAGapOnTheirOwnDays(t *testing.T) {
 			second.waitCounts(c.want)
 			require.Equal(t, c.isRecorded, second.hasRecorded(hoursAgo(60)[0]))
 			require.True(t, second.hasRecorded(hoursAgo(5)[0]))
-			if c.isRecorded {
-				require.Contains(t, second.warnings(hoursAgo(61)[0], hoursAgo(59)[0])[0], "Stream B was not counted from")
-			}
+			require.Contains(t, second.warnings(hoursAgo(61)[0], hoursAgo(59)[0])[0], "Stream B was not counted from")
 		})
 	}
 }

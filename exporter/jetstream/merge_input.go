@@ -19,7 +19,7 @@ type input struct {
 	early    int              // how many of the queued messages were stored before the server's clock was set back
 
 	kinds    stream.Kinds // the kinds of events that the stream is known to yield
-	examined int          // from how many messages this process has learned them
+	examined int          // see maxExamined
 
 	// According to the last survey, no message to read was stored before the time mark, unless its sequence number is at most end.
 	mark       int64
@@ -31,6 +31,7 @@ type input struct {
 
 	readUntil      int64 // all earlier messages have been fetched
 	possibleLossAt time.Time
+	hasSkippedLate bool // whether skipLate has logged its warning
 	hasRetried     bool // whether the consumer has been replaced since it last delivered a message
 }
 

@@ -166,6 +166,9 @@ func (m *merger) advance(i int, next *stream.Message) {
 		m.inputs[i].learnKinds(next)
 		part.Kinds = m.inputs[i].kinds
 	}
+	if m.isLive() && m.inputs[i].comesTooLate(next, cursor.Gaps) {
+		m.inputs[i].skipLate(next)
+	}
 	part.Seq = next.Seq
 	part.Time = next.Time
 	cursor.Origin = i

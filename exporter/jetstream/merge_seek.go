@@ -14,7 +14,7 @@ import (
 // bounds says where the merged stream began and ended when it was measured.
 type bounds struct {
 	start, end cut
-	history    stream.Cursor // has the Limit and the Gaps
+	history    stream.Cursor // says which times the streams cover
 }
 
 // cut is the position before the messages that were stored at a time or later. Its sequence number is the sum of the streams' numbers.
@@ -94,7 +94,9 @@ func (m *merger) cutAt(ctx context.Context, t int64) (cut, error) {
 
 func (m *merger) addCut(t int64, parts []stream.Part) cut {
 	c := cut{time: t}
-	c.Cursor = &stream.Cursor{Parts: parts, First: m.bounds.start.Seq + 1, Limit: m.bounds.history.Limit, Gaps: m.bounds.history.Gaps}
+	c.Cursor = m.bounds.history.Clone()
+	c.Cursor.Parts = parts
+	c.Cursor.First = m.bounds.start.Seq + 1
 	for _, part := range parts {
 		c.Seq += part.Seq
 	}

@@ -77,7 +77,9 @@ func (d *Decoder) Decode(m *stream.Message) []Result {
 // KindsOf returns the kinds of events that a message yields. It invalidates the earlier results.
 func (d *Decoder) KindsOf(m *stream.Message) (kinds stream.Kinds) {
 	d.Reset()
-	for _, r := range d.Decode(m) {
+	results := d.Decode(m)
+	for i := range results {
+		r := &results[i]
 		if r.Reject == nil && r.Event.Kind != event.None {
 			kinds |= stream.KindsOf(r.Event.Kind)
 		}

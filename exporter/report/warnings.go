@@ -144,7 +144,8 @@ func (r *Report) holesNote() string {
 // ends is among them, because it gets all the events of the stall.
 func (r *Report) stalls(s timetext.TimeRange) (list []timetext.TimeRange) {
 	for _, stall := range r.result.stalls {
-		if stall.Overlaps(streamRange(s)) {
+		isBacklog := r.result.list.HasGapAt(stall.From) // the old messages of a stream that has returned to a list
+		if stall.Overlaps(streamRange(s)) && !isBacklog {
 			list = append(list, timetext.TimeRange{From: time.Unix(0, stall.From), To: time.Unix(0, stall.To)})
 		}
 	}

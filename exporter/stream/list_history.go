@@ -96,6 +96,11 @@ func (c *Cursor) GapFor(kinds Kinds, period timetext.TimeRange, tolerance time.D
 	return found
 }
 
+// HasGapAt reports whether a time lies in a gap after which a stream has returned. The Cursor may be nil.
+func (c *Cursor) HasGapAt(t int64) bool {
+	return c != nil && slices.ContainsFunc(c.Gaps, func(g Gap) bool { return g.From != 0 && g.From <= t && t < g.Until && g.Until != Ongoing })
+}
+
 // HistoryWarnings names the streams because of which messages of the period are not counted. The Cursor may be nil.
 func (c *Cursor) HistoryWarnings(period timetext.TimeRange, zone *time.Location) (warnings []string) {
 	c.eachWarning(period, zone, func(_, _, text string) { warnings = append(warnings, text) })
@@ -119,8 +124,11 @@ func (c *Cursor) eachWarning(period timetext.TimeRange, zone *time.Location, war
 	for _, g := range c.Gaps {
 		isReplaced := g.Until == Ongoing && from > g.From && c.suppliesKindsOf(g.Stream)
 		if g.within(from, until).length() > MinGap && !isReplaced {
-			warn("one stream lacks a part of the history", g.Stream,
-				"Stream "+g.Describe(zone)+", so the KPIs of that time lack its events.")
+			effect := ", so the KPIs of that time lack its events."
+			if g.From != 0 && g.Until != Ongoing {
+				effect += " Any messages that it has kept count at the end of that time."
+			}
+			warn("one stream lacks a part of the history", g.Stream, "Stream "+g.Describe(zone)+effect)
 		}
 	}
 }

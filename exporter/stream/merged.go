@@ -23,6 +23,9 @@ type Cursor struct {
 	// IdleUntil is the time, in Unix nanoseconds, before which no stream had an unread message. It may be 0.
 	IdleUntil int64
 
+	// HasAllChats says that the history lacks only old messages that are no part of chats. It is not stored.
+	HasAllChats bool
+
 	// These fields describe the message that carries the Cursor, and are not stored.
 	Origin   int    // index of its stream in Parts
 	Excluded uint64 // how many of the sequence numbers that it skips do not stand for lost messages

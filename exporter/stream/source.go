@@ -48,6 +48,11 @@ type Info struct {
 	LastAppliedMissing bool
 }
 
+// LacksOldChats reports whether the stream no longer has its first chats.
+func (info *Info) LacksOldChats() bool {
+	return info.First > 1 && (info.Cursor == nil || !info.Cursor.HasAllChats)
+}
+
 // Batch is a list of messages in stream order.
 type Batch struct {
 	Messages []Message

@@ -130,7 +130,7 @@ type streamReader struct {
 
 // begin records the state of the stream when it is first opened.
 func (s *streamReader) begin(now time.Time, info stream.Info) {
-	s.result = StreamResult{Opened: now, Expired: info.First > 1, List: info.Cursor, Dated: DatedRejections{}}
+	s.result = StreamResult{Opened: now, Expired: info.LacksOldChats(), List: info.Cursor, Dated: DatedRejections{}}
 	s.result.HasMessages = info.Last >= max(1, info.First)
 	s.position.Stream = info.Name
 	s.position.Created = info.Created
