@@ -131,8 +131,7 @@ partitions-million: ## Compare four partitions with one exporter, using a millio
 	BOT_EXPORTER_PARTITION_EVENTS=1000000 $(GO) test -count=1 -timeout 2h -v -run '^TestPartitionsAddUp$$' ./cmd/bot-dashboards
 
 # The first run recompiles all dependencies with coverage instrumentation, which takes minutes for packages that import the NATS server.
-# FUZZTIME is a number of inputs because, up to Go 1.26, fuzzing with a time limit can fail with "context deadline exceeded"
-# (go.dev/issue/75804).
+# FUZZTIME is a number of inputs, so that a busy machine tries as many as an idle one.
 FUZZED ?= $(shell grep -rl --include='*_test.go' '^func Fuzz' . | xargs -rn1 dirname | sort -u)
 .PHONY: fuzz
 fuzz: ## Run each fuzz target in FUZZED (default: all packages) for FUZZTIME inputs (default: 50000x)
@@ -198,7 +197,7 @@ lint: $(TOOLS)/golangci-lint $(TOOLS)/promtool ## Check formatting, code, rules 
 # These scripts are the client snippets that users copy and the programs that record instrumentations.
 LINTERS := $(TOOLS)/linters
 .PHONY: lint-scripts
-lint-scripts: $(LINTERS)/done ## Lint and type-check the Python, JavaScript and TypeScript files (needs python3 and npm)
+lint-scripts: $(LINTERS)/done ## Lint and type-check the Python, JavaScript and TypeScript files (needs Python 3.14 and Node.js 26)
 	$(LINTERS)/venv/bin/ruff check --config .tools/linters/ruff.toml $$(git ls-files '*.py')
 	$(LINTERS)/venv/bin/ruff format --check --config .tools/linters/ruff.toml $$(git ls-files '*.py')
 	$(LINTERS)/venv/bin/mypy --strict --cache-dir=/dev/null deploy/events/events.py

@@ -81,12 +81,12 @@ func TestTracingGuideMatchesTheTutorial(t *testing.T) {
 // variables that make pip use them.
 func fetchPython(t *testing.T, block string) []string {
 	t.Helper()
-	if out, err := exec.Command("python3", "-c", "import ensurepip, sys, venv; assert sys.version_info >= (3, 11)").CombinedOutput(); err != nil {
-		t.Skipf("Python 3.11 with venv is not installed: %v %s", err, out)
+	if out, err := exec.Command("python3.14", "-c", "import ensurepip, venv").CombinedOutput(); err != nil {
+		t.Skipf("Python 3.14 with venv is not installed: %v %s", err, out)
 	}
 	dir := t.TempDir()
 	pip := filepath.Join(dir, "venv/bin/pip")
-	proctest.Run(t, exec.Command("python3", "-m", "venv", filepath.Join(dir, "venv")))
+	proctest.Run(t, exec.Command("python3.14", "-m", "venv", filepath.Join(dir, "venv")))
 	if out, err := exec.Command(pip, "download", "--no-deps", "--dest", dir, "pip").CombinedOutput(); err != nil {
 		t.Skipf("pip cannot reach a package registry: %s", out)
 	}
@@ -98,8 +98,8 @@ func fetchPython(t *testing.T, block string) []string {
 // fetchNode is like fetchPython, but for npm.
 func fetchNode(t *testing.T, block string) []string {
 	t.Helper()
-	if out, err := exec.Command("node", "-e", "if (parseInt(process.versions.node) < 20) throw 'too old'").CombinedOutput(); err != nil {
-		t.Skipf("Node.js 20 is not installed: %v %s", err, out)
+	if out, err := exec.Command("node", "-e", "if (parseInt(process.versions.node) < 26) throw 'too old'").CombinedOutput(); err != nil {
+		t.Skipf("Node.js 26 is not installed: %v %s", err, out)
 	}
 	if out, err := exec.Command("npm", "view", "npm", "version").CombinedOutput(); err != nil {
 		t.Skipf("npm cannot reach a package registry: %s", out)
