@@ -92,10 +92,9 @@ var allowedInternal = map[string][]string{
 // allowedExternal maps each third-party dependency to the packages under collectors/ that may
 // import it.
 var allowedExternal = map[string][]string{
-	"github.com/dchest/siphash":          {"collectors/session"},
-	"github.com/mileusna/useragent":      {"collectors/session"},
-	"github.com/go-json-experiment/json": {"collectors/event"},
-	"go.yaml.in/yaml/v3":                 {"collectors/configfile"},
+	"github.com/dchest/siphash":     {"collectors/session"},
+	"github.com/mileusna/useragent": {"collectors/session"},
+	"go.yaml.in/yaml/v3":            {"collectors/configfile"},
 }
 
 // impure lists the standard packages that code under collectors/ must not import, because they read

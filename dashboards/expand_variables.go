@@ -98,6 +98,5 @@ func (v View) Fill(expr string) string {
 
 // Parse parses a PromQL expression as Prometheus does.
 func Parse(expr string) (parser.Expr, error) {
-	// Queries generated with the setting "anchored" need this Prometheus feature.
-	return parser.NewParser(parser.Options{EnableExtendedRangeSelectors: true}).ParseExpr(expr)
+	return parser.NewParser(parser.Options{}).ParseExpr(expr)
 }

@@ -25,7 +25,7 @@ func TestRun(t *testing.T) {
 			t.Fatalf("%v\n%s", err, out)
 		}
 	}
-	write("go.mod", "module shop\n\ngo 1.26.0\n")
+	write("go.mod", "module shop\n\ngo 1.27.0\n")
 	write("old.go", "package shop\n\nfunc old(a, b int) bool { return a < b }\n")
 	git("init", "-q", "-b", "main")
 	git("add", ".")

@@ -57,11 +57,18 @@ func filterSeries(body io.Reader, keep func(name string) bool) ([]byte, error) {
 	if err := request.UnmarshalVT(data); err != nil {
 		return nil, err
 	}
-	request.Timeseries = slices.DeleteFunc(request.Timeseries, func(series *writev2.TimeSeries) bool {
-		labels := writev2.DesymbolizeLabels(series.LabelsRefs, request.Symbols, nil)
+	var kept []*writev2.TimeSeries
+	for _, series := range request.Timeseries {
+		labels, err := writev2.DesymbolizeLabels(series.LabelsRefs, request.Symbols, nil)
+		if err != nil {
+			return nil, err
+		}
 		name := labels[slices.Index(labels, model.MetricNameLabel)+1]
-		return !keep(name)
-	})
+		if keep(name) {
+			kept = append(kept, series)
+		}
+	}
+	request.Timeseries = kept
 	data, err = request.MarshalVT()
 	return snappy.Encode(nil, data), err
 }

@@ -40,7 +40,7 @@ func TestLastPointOfEveryChartIncludesTheLatestMinutes(t *testing.T) {
 		text, data := filepath.Join(dir, "history.txt"), filepath.Join(dir, "data")
 		require.NoError(t, os.WriteFile(text, history, 0o600))
 		proctest.Run(t, exec.Command(proctest.Tool(t, "PROMTOOL"), "tsdb", "create-blocks-from", "openmetrics", text, data))
-		s := promServer{promserver.Start(t, promserver.Options{DataDir: data, Flags: []string{"--enable-feature=promql-extended-range-selectors"}})}
+		s := promServer{promserver.Start(t, promserver.Options{DataDir: data})}
 		t.Run("default", func(t *testing.T) { assertLastPointsDiffer(t, s.api(t), end, false) })
 		t.Run("anchored", func(t *testing.T) { assertLastPointsDiffer(t, s.api(t), end, true) })
 	})

@@ -206,8 +206,8 @@ func eachCheckpoint(path string, f func(storage.Info)) (int, error) {
 }
 
 func printCheckpoint(w io.Writer, info storage.Info) {
-	var version *storage.VersionError
-	if errors.As(info.Err, &version) { // The file may be intact, but this release does not know its format.
+	if version, ok := errors.AsType[*storage.VersionError](info.Err); ok {
+		// The file may be intact, but this release does not know its format.
 		fmt.Fprintf(w, "%s\n  size       %d bytes, format %d\n  UNKNOWN    %s\n", info.Path, info.Size, info.Version, version.Detail())
 		return
 	}

@@ -3,11 +3,11 @@ package main
 import (
 	"context"
 	"testing"
+	"uuid"
 
 	sdk "github.com/cloudevents/sdk-go/protocol/nats_jetstream/v2"
 	cloudevents "github.com/cloudevents/sdk-go/v2"
 	"github.com/cloudevents/sdk-go/v2/binding"
-	"github.com/google/uuid"
 	"github.com/stretchr/testify/require"
 )
 
@@ -23,7 +23,7 @@ func TestEventsFromTheCloudEventsSDKAreCounted(t *testing.T) {
 	d := startServe(t, "--nats.url="+url, "--storage.path="+t.TempDir())
 	send := func(ctx context.Context, kind string, data map[string]any) {
 		e := cloudevents.NewEvent()
-		e.SetID(uuid.NewString())
+		e.SetID(uuid.New().String())
 		e.SetSource("/bots/ü?x=1")
 		e.SetType("bot." + kind)
 		data["bot"], data["channel"], data["chat"], data["user"] = "sdk", "web", "c-1", "ü"

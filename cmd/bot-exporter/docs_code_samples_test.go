@@ -66,9 +66,9 @@ import (
 	"context"
 	"os"
 	"time"
+	"uuid"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 )
@@ -113,7 +113,7 @@ func TestTypeScriptSnippetPublishesEvents(t *testing.T) {
 	require.NoError(t, os.WriteFile(dir+"/package.json", []byte(`{"type": "module"}`), 0o600))
 	ctx, cancel := context.WithTimeout(t.Context(), npmTimeout)
 	defer cancel()
-	install := exec.CommandContext(ctx, "npm", "install", "--no-audit", "--no-fund", "nats@2", "cloudevents@10", "typescript@5", "@types/node@20")
+	install := exec.CommandContext(ctx, "npm", "install", "--no-audit", "--no-fund", "nats@2", "cloudevents@10", "typescript@7", "@types/node@26")
 	install.Dir = dir
 	install.WaitDelay = time.Second // Children of a killed npm may keep its output open.
 	if out, err := install.CombinedOutput(); err != nil {
@@ -123,7 +123,7 @@ func TestTypeScriptSnippetPublishesEvents(t *testing.T) {
 	for name, text := range map[string]string{"events.ts": helper, "publish.ts": snippet(t, natsGuide, "ts"), "more.ts": moreTypeScript} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
-	run(nil, "node", "node_modules/typescript/bin/tsc", "--strict", "--target", "es2022", "--module", "nodenext", "--exactOptionalPropertyTypes", "--skipLibCheck", "publish.ts", "more.ts")
+	run(nil, "node", "node_modules/typescript/bin/tsc", "--strict", "--target", "es2022", "--module", "nodenext", "--exactOptionalPropertyTypes", "--skipLibCheck", "--types", "node", "publish.ts", "more.ts")
 	require.Equal(t, "bot.events.my_shop.web._ true true\n", run(nil, "node", "more.js"))
 	requirePublishes(t, "message.user", func(url string) { run([]string{"NATS_URL=" + url}, "node", "publish.js") })
 }

@@ -279,8 +279,7 @@ func TestTickNeedsHeaderAndEmptyPayload(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			e := Event{Kind: Custom}
 			err := d.Decode(c.header, []byte(c.payload), &e)
-			var reject *Reject
-			if errors.As(err, &reject) {
+			if reject, ok := errors.AsType[*Reject](err); ok {
 				require.Equal(t, c.reason, reject.Reason)
 				return
 			}

@@ -1,11 +1,10 @@
 package event
 
 import (
+	"encoding/json/jsontext"
 	"strconv"
 	"time"
 	"unicode/utf8"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // AppendJSON appends e to dst as a single-line, structured-mode CloudEvent. It does not validate e.

@@ -52,8 +52,7 @@ func decode(t tester, header map[string][]string, payload []byte) (e Event, verd
 
 // rejectedKind returns Reject.Kind for a rejected message, or None for a valid message.
 func rejectedKind(header map[string][]string, payload []byte) Kind {
-	var r *Reject
-	if errors.As(NewDecoder(Config{}).Decode(header, payload, new(Event)), &r) {
+	if r, ok := errors.AsType[*Reject](NewDecoder(Config{}).Decode(header, payload, new(Event))); ok {
 		return r.Kind
 	}
 	return None

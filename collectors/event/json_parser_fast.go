@@ -3,11 +3,10 @@ package event
 import (
 	"bytes"
 	"encoding/binary"
+	"encoding/json/jsontext"
 	"math/bits"
 	"unicode/utf8"
 	"unsafe"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // parseFast parses a typical payload into r, looking up its top-level keys in scope. It does not

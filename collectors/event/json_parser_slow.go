@@ -2,10 +2,9 @@ package event
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"errors"
 	"io"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // maxDepth is the maximum nesting depth of objects and arrays, including the top-level value.

@@ -1,6 +1,6 @@
 package event
 
-import "github.com/go-json-experiment/json/jsontext"
+import "encoding/json/jsontext"
 
 // rawValue is the JSON value of a known field. Only its syntax has been checked.
 type rawValue struct {

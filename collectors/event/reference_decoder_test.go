@@ -3,6 +3,8 @@ package event
 import (
 	"cmp"
 	"encoding/base64"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"math/big"
 	"net/url"
 	"regexp"
@@ -11,9 +13,6 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // oracle is a slow but simple reference decoder that tests compare with the real decoder. It

@@ -1,9 +1,8 @@
 package event
 
 import (
+	"encoding/json/jsontext"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // step describes how to validate one field for one event kind. It repeats a few properties from the

@@ -15,7 +15,7 @@
 ARG BASE=gcr.io/distroless/static-debian13:nonroot
 
 # Cross-compile on the build machine's architecture, because emulating the target architecture is slow.
-FROM --platform=$BUILDPLATFORM golang:1.27.3-bookworm AS build
+FROM --platform=$BUILDPLATFORM golang:1.27.5-bookworm AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN --mount=type=cache,target=/go/pkg/mod go mod download && go mod verify

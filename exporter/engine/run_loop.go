@@ -52,8 +52,7 @@ func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 	if err == nil && info.LastAppliedMissing {
 		err = e.verifyHistory(ctx, info)
 	}
-	var mismatch *stream.Mismatch
-	if errors.As(err, &mismatch) {
+	if mismatch, ok := errors.AsType[*stream.Mismatch](err); ok {
 		info, err = e.resolveMismatch(ctx, mismatch)
 	}
 	if err != nil {

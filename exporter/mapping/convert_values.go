@@ -2,14 +2,13 @@ package mapping
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
 	"math"
 	"math/big"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"

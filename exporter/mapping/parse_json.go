@@ -3,9 +3,8 @@ package mapping
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // jsonParser converts the JSON values of a message to the types that gojq expects. Unlike encoding/json, it reuses

@@ -2,10 +2,10 @@ package receive
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"slices"
 	"time"
 
-	"github.com/go-json-experiment/json/jsontext"
 	"github.com/nats-io/nats.go"
 )
 

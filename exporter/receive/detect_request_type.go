@@ -2,11 +2,10 @@ package receive
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"net/http"
 	"path"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )

@@ -2,10 +2,9 @@ package receive
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"errors"
 	"io"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // splitObjects splits a JSON array or newline-delimited JSON into objects by matching brackets,

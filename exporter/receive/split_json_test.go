@@ -2,9 +2,9 @@ package receive
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"testing"
 
-	"github.com/go-json-experiment/json/jsontext"
 	"github.com/stretchr/testify/require"
 )
 

@@ -1,11 +1,10 @@
 package report
 
 import (
+	"encoding/json/jsontext"
 	"io"
 	"iter"
 	"math"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // JSON writes the sheet as an array with one object per row. The keys match the CSV columns, and

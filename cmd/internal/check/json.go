@@ -3,12 +3,11 @@ package check
 import (
 	"bufio"
 	"cmp"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"errors"
 	"io"
 	"strings"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check/emptypanels"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check/explain"

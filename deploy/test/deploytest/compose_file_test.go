@@ -97,7 +97,7 @@ func TestComposeImagesMatchTestedVersions(t *testing.T) {
 	assert.Equal(t, "nats:"+pinned("go.mod", "nats-server/v2")+"-alpine", services["nats"].Image)
 	assert.Equal(t, services["nats"].Image, services["nats-volume"].Image)
 	assert.Equal(t, "prom/alertmanager:v"+pinned(".tools/alertmanager/go.mod", "prometheus/alertmanager"), services["alertmanager"].Image)
-	// Module v0.315.0 is Prometheus 3.15.0.
+	// Module v0.317.0 is Prometheus 3.17.0.
 	m := regexp.MustCompile(`^0\.(\d)(\d\d)\.(\d+)$`).FindStringSubmatch(pinned(".tools/prometheus/go.mod", "prometheus/prometheus"))
 	require.NotNil(t, m)
 	assert.Equal(t, "prom/prometheus:v"+m[1]+"."+strings.TrimPrefix(m[2], "0")+"."+m[3], services["prometheus"].Image)

@@ -131,7 +131,7 @@ func (w *RemoteWrite) send(ctx context.Context, r *request) error {
 		if kind == remote.WriteV1MessageType {
 			message = r.toV1()
 		}
-		_, writeErr := w.api.Write(ctx, kind, message, remote.WithWriteRetryCallback(func(err error) {
+		_, writeErr := w.api.Write(ctx, kind, remote.WriteModeNone, message, remote.WithWriteRetryCallback(func(err error) {
 			w.opts.Log.Warn("remote write failed; retrying", "err", err)
 		}))
 		if writeErr == nil {

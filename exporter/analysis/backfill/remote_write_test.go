@@ -62,7 +62,7 @@ func (r *receiver) add(set labels.Labels, at int64, v float64, h *histogram.Hist
 	r.samples[when][series] = v
 }
 
-func (r *receiver) Store(req *http.Request, kind remote.WriteMessageType) (*remote.WriteResponse, error) {
+func (r *receiver) Store(req *http.Request, kind remote.WriteMessageType, _ remote.WriteMode) (*remote.WriteResponse, error) {
 	r.Lock()
 	defer r.Unlock()
 	body, err := io.ReadAll(req.Body)
@@ -183,7 +183,7 @@ func TestLargeWindowIsSentInSeveralRequests(t *testing.T) {
 // requestSizes receives the number of samples in each request.
 type requestSizes chan int
 
-func (sizes requestSizes) Store(req *http.Request, _ remote.WriteMessageType) (*remote.WriteResponse, error) {
+func (sizes requestSizes) Store(req *http.Request, _ remote.WriteMessageType, _ remote.WriteMode) (*remote.WriteResponse, error) {
 	body, err := io.ReadAll(req.Body)
 	if err != nil {
 		return nil, err

@@ -2,11 +2,10 @@ package eventfile
 
 import (
 	"bytes"
+	"encoding/json/v2"
 	"errors"
 	"io"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/bot-exporter/bot-exporter/exporter/mapping"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"

@@ -80,7 +80,7 @@ func (t *tempFile) writeRun(write func(io.Writer) error) error {
 func (t *tempFile) keyStream(i int) cipher.Stream {
 	var counter [aes.BlockSize]byte
 	binary.BigEndian.PutUint64(counter[:], uint64(i))
-	return cipher.NewCTR(t.key, counter[:])
+	return cipher.NewCTR(t.key, counter[:]) //nolint:gosec // each file has its own random key
 }
 
 func (t *tempFile) encodeRun(to io.Writer, write func(io.Writer) error) error {

@@ -1,10 +1,9 @@
 package tracesummary
 
 import (
+	"encoding/json/v2"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )

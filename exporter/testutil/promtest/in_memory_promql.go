@@ -24,7 +24,7 @@ import (
 type History []promql.Series
 
 var (
-	queryParser = parser.NewParser(parser.Options{EnableExtendedRangeSelectors: true})
+	queryParser = parser.NewParser(parser.Options{})
 	engine      = promql.NewEngine(promql.EngineOpts{MaxSamples: 1e8, Timeout: time.Hour, EnableAtModifier: true, EnableNegativeOffset: true,
 		Parser: queryParser})
 )

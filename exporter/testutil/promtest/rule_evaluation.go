@@ -155,7 +155,7 @@ func (e *Evaluation) elapsed(from, to int) time.Duration {
 }
 
 func (e *Evaluation) evaluateRule(t testing.TB, r *rule, steps span) {
-	options := promql.NewPrometheusQueryOpts(false, e.lookback())
+	options := promql.NewPrometheusQueryOpts(false, e.lookback(), nil)
 	from, until := e.timeOf(steps.start), e.timeOf(steps.end-1)
 	query, err := engine.NewRangeQuery(t.Context(), view{e, r, steps}, options, r.Expr, from, until, e.server.Interval)
 	require.NoError(t, err, r.Expr)

@@ -201,7 +201,7 @@ func dashboardLinks(modules []*collectors.Module, grafana *url.URL) (links []das
 		return nil
 	}
 	for _, m := range modules {
-		links = append(links, dashboardLink{m.Title, grafana.JoinPath("d", m.Dashboard).String()})
+		links = append(links, dashboardLink{m.Title, grafana.JoinPath("d", url.PathEscape(m.Dashboard)).String()})
 	}
 	return links
 }

@@ -8,10 +8,9 @@ package emptypanels
 import (
 	"bytes"
 	_ "embed"
+	"encoding/json/v2"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes"

@@ -2,10 +2,9 @@ package rows
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"fmt"
 	"io"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // jsonReader turns JSON records into rows.

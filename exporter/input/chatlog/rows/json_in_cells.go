@@ -1,12 +1,11 @@
 package rows
 
 import (
+	"encoding/json/jsontext"
 	"io"
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // ResemblesJSON reports whether a cell starts like a JSON object or a list of objects.

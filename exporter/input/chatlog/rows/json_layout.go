@@ -2,9 +2,8 @@ package rows
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"errors"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // startsWithJSON reports whether text starts with a JSON object or array, rather than with a title or a column name in brackets.

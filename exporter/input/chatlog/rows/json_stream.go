@@ -3,11 +3,10 @@ package rows
 import (
 	"bytes"
 	"cmp"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // jsonStream yields the records in JSON text one at a time. A record is a row or a chat.

@@ -2,10 +2,9 @@ package rows
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"fmt"
 	"iter"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // maxDepth is the nesting depth from which a JSON value is not searched for chats. Only replies are read at any depth.

@@ -1,14 +1,13 @@
 package prices
 
 import (
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event/spelling"
 )

@@ -1,11 +1,10 @@
 package span
 
 import (
+	"encoding/json/jsontext"
 	"math"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )

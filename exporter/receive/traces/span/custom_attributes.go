@@ -1,10 +1,9 @@
 package span
 
 import (
+	"encoding/json/jsontext"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // AttributeNames holds a user's own attribute names, each list in order of precedence. They take

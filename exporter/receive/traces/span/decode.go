@@ -2,12 +2,12 @@ package span
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
 	"sync/atomic"
 
-	"github.com/go-json-experiment/json/jsontext"
 	trace "go.opentelemetry.io/proto/otlp/trace/v1"
 )
 

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json/jsontext"
 	"fmt"
 	"io"
 
-	"github.com/go-json-experiment/json/jsontext"
 	logs "go.opentelemetry.io/proto/otlp/logs/v1"
 )
 

@@ -1,11 +1,10 @@
 package span
 
 import (
+	"encoding/json/jsontext"
 	"io"
 	"strings"
 	"sync"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // jsonDecoder is a reusable decoder for JSON in the value of an attribute.

@@ -2,8 +2,7 @@ package span
 
 import (
 	"bytes"
-
-	"github.com/go-json-experiment/json/jsontext"
+	"encoding/json/jsontext"
 )
 
 // fileFormat describes the JSON that a trace viewer or console exporter saves.

@@ -2,12 +2,11 @@ package span
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"errors"
 	"io"
 	"strings"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // An attribute can contain JSON of any length, such as all messages of a long chat. Truncating it would

@@ -3,11 +3,10 @@ package span
 import (
 	"bufio"
 	"bytes"
+	"encoding/json/jsontext"
 	"io"
 	"sync"
 	"unicode/utf8"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 const (

@@ -1,10 +1,9 @@
 package span
 
 import (
+	"encoding/json/jsontext"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // UnreadID is an attribute that the decoder skipped, although its name suggests a conversation ID
