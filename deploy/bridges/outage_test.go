@@ -187,8 +187,8 @@ func TestCoreNATSPipeRecoversFromLongOutage(t *testing.T) {
 	})
 }
 
-// After two refused logins, the nats command neither reconnects nor fails. Bento then gets no event
-// at which it would notice its own closed connection.
+// After two refused logins, Bento closes its connections for good, and notices that only at the next event. Release 0.3 of the nats
+// command stops reconnecting too, so it delivers no such event.
 func TestCoreNATSPipeExitsAfterRefusedLogins(t *testing.T) {
 	t.Parallel()
 	b := startBroker(t)
@@ -201,8 +201,12 @@ func TestCoreNATSPipeExitsAfterRefusedLogins(t *testing.T) {
 	})
 
 	refusing := b.refuseLogins(t)
-	refusing.Until("the nats command stops reconnecting", func() bool {
-		return !pipe.Running() || strings.Count(pipe.Err.String(), "Unexpected NATS error") >= 2
+	refusing.Until("each client has been refused twice", func() bool {
+		const bentoConnections, refusals = 2, 2
+		log := pipe.Out.String() + pipe.Err.String()
+		ofBento := len(refusedOutput.FindAllString(log, -1))
+		ofCommand := strings.Count(log, "Unexpected NATS error")
+		return !pipe.Running() || ofBento >= bentoConnections*refusals && ofCommand >= refusals
 	})
 	refusing.Kill()
 	b.endOutage(t)

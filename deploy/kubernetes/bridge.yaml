@@ -26,7 +26,7 @@ spec:
           image: ghcr.io/warpstreamlabs/bento:1.16.2   # The tested release. Replace it with the newest release.
           args: [-c, /etc/bot-exporter/bridge/bento.yaml, --set, http.enabled=true]
           # To read from core NATS, use an image that also contains the nats command, and uncomment these lines.
-          # --wait restarts an idle pipe, because nats sub keeps running after it has given up reconnecting. Keep it above
+          # --wait restarts an idle pipe, because nats sub 0.3 keeps running after it has given up reconnecting. Keep it above
           # 10 minutes, or Kubernetes delays the restarts.
           # command:
           #   - sh

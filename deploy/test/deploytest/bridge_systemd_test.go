@@ -62,7 +62,7 @@ func TestSystemdRestartsBridgesAfterALongOutage(t *testing.T) {
 	m.pasteBlockWith("bridges/README.md", "/etc/systemd/system/", "")
 	m.pasteBlockWith("bridges/README.md", "bot-exporter-bridge@botpress", variables)
 	m.pasteBlockWith("bridges/nats/README.md", "bot-exporter-bridge@core", variables)
-	// The refusals below also silence the nats command, so the pipe exits only when it has been idle for the time in --wait.
+	// If the refusals below silence the nats command, the pipe exits only when it has been idle for the time in --wait.
 	m.paste(`sed -i s/--wait=15m/--wait=15s/ /etc/systemd/system/bot-exporter-bridge@core.service.d/pipe.conf
 		systemctl daemon-reload
 		systemctl restart bot-exporter-bridge@core`)

@@ -25,7 +25,7 @@ func TestBridgeUnitAlwaysRestartsAndIsHardenedLikeTheReceiver(t *testing.T) {
 	own := slices.DeleteFunc(unit(t, "bot-exporter-bridge@.service"), func(line string) bool { return slices.Contains(receiver, line) })
 	assert.Equal(t, []string{
 		"StartLimitIntervalSec=0", "ExecStart=bento -c %i.yaml --set http.enabled=false", "WorkingDirectory=/etc/bot-exporter/bridges",
-		"EnvironmentFile=/etc/bot-exporter/bridges/%i.env", "Restart=always",
+		"EnvironmentFile=/etc/bot-exporter/bridges/%i.env", "Environment=HOME=/tmp", "Restart=always",
 	}, own)
 }
 
