@@ -77,8 +77,10 @@ func TestNewInstallationFiresNoFalseAlerts(t *testing.T) {
 		p := proctest.Start(t, exec.Command(program, "-storageDataPath="+filepath.Join(dir, "victoria"), "-httpListenAddr=127.0.0.1:0"))
 		s := promServer{&proctest.Server{Process: p, Address: p.Find(regexp.MustCompile(`started server at http://([\d.:]+)`))}}
 		flush := func() {
-			status, _ := s.Get("/internal/force_flush") // otherwise new samples take a few seconds to appear
-			require.Equal(t, http.StatusOK, status)
+			r, err := http.Post(s.URL()+"/internal/force_flush", "", nil) // otherwise new samples take a few seconds to appear
+			require.NoError(t, err)
+			require.NoError(t, r.Body.Close())
+			require.Equal(t, http.StatusOK, r.StatusCode)
 		}
 		samples, err := os.Open(text)
 		require.NoError(t, err)

@@ -138,7 +138,7 @@ func TestAddingAYoungStreamLaterKeepsTheLongerHistory(t *testing.T) {
 	assert.Contains(t, after, "Stream DESK was not counted before")
 	assert.Contains(t, after, "\nHandover,Unanswered,ratio,,", "the handovers of that week were not missed")
 	chats := runOnDesk(t, []string{"chats", "--from=" + h.date(18), "--to=" + h.date(12), list.storage, list.url})
-	assert.GreaterOrEqual(t, strings.Count(chats, ",shop,"), 280, "the commands read what the exporter has counted")
+	assert.GreaterOrEqual(t, strings.Count(chats, "\nshop,"), 280, "the commands read what the exporter has counted")
 	assert.NotContains(t, d.Err.String(), "limits the history")
 }
 
