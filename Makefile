@@ -110,7 +110,7 @@ check: tools ## Run all tests, including the slow ones and those that need exter
 # This target runs in a second make process, which finds the programs that "tools" has just built. The longest packages start first.
 .PHONY: test-all
 test-all:
-	@$(GO) test -p 4 -parallel 3 -timeout 60m ./deploy/test/deploytest ./exporter/testutil/faulttest ./cmd/bot-dashboards ./collectors ./...
+	@$(GO) test -p 4 -parallel 3 -timeout 60m ./cmd/bot-exporter ./deploy/test/deploytest ./exporter/testutil/faulttest ./cmd/bot-dashboards ./...
 
 .PHONY: tools
 tools: $(addprefix $(TOOLS)/,$(TEST_TOOLS)) ## Build the external programs for the slow tests into .tools/bin
