@@ -175,7 +175,7 @@ func (s *messageScanner) object(isRequest bool) {
 	case isRequest:
 		s.requests = appendToolName(s.requests, name)
 	case author != "":
-		// OpenAI's Responses API lists tool requests and results beside the messages. They belong
+		// OpenAI's Responses API lists tool requests and results alongside the messages. They belong
 		// to an earlier step, not to this message.
 		s.requests = s.requests[min(earlierRequests, len(s.requests)):]
 		s.hasResult = s.hasResult && !earlierResult
