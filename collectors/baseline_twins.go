@@ -31,7 +31,7 @@ func (s *subject) status(test int, now int64) baseline.Status {
 // represents reports whether a twin has seen nearly all failures that the other subject remembers.
 func (s *subject) represents(other *subject) bool {
 	const nearlyAll = 0.8
-	seen, _ := s.Failures()
-	all, _ := other.Failures()
+	seen := s.Failures()
+	all := other.Failures()
 	return seen > nearlyAll*all
 }

@@ -83,8 +83,7 @@ func (s *Set) rebuildMissingState(saved savedSections) {
 	if !saved.has(slotsSection) {
 		s.assumeLabelValuesUsed()
 	}
-	// Older checkpoints have no signals.
-	s.eachSignal(func(bot string, signal signalSet, _ float64) { s.profiles.shown[bot] |= signal })
+	s.showCountedSignals() // older checkpoints have no signals
 }
 
 // assumeLabelValuesUsed supplies the times of last use that older checkpoints lack. It assumes the

@@ -71,11 +71,14 @@ const (
 	ignoredUnknownChat                         // see event.Event.Stray
 )
 
-// IgnoredByMapping is the reason in EventsIgnored for the messages for which the mapping yielded nothing.
-const IgnoredByMapping = "mapping"
+// Reasons in EventsIgnored.
+const (
+	IgnoredByMapping   = "mapping" // the mapping yielded nothing
+	IgnoredUnknownChat = "unknown_chat"
+)
 
 func (i ignoreReason) String() string {
-	return [...]string{"", "test", IgnoredByMapping, "unknown_chat", ""}[min(i, 4)]
+	return [...]string{"", "test", IgnoredByMapping, IgnoredUnknownChat, ""}[min(i, 4)]
 }
 
 // streamCounters holds the stream metrics that the Set updates directly. Most of them count

@@ -145,3 +145,8 @@ func lines(text string) (list []string) {
 	}
 	return list
 }
+
+// waitForRecounts waits until the process has finished n recounts.
+func (d *serverProcess) waitForRecounts(n int) {
+	d.Until("the recount has finished", func() bool { return strings.Count(d.Err.String(), "recounted the stream") >= n })
+}

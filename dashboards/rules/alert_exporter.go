@@ -135,13 +135,13 @@ func exporterAlerts() []alertSpec {
 			// Avoid changes(), because VictoriaMetrics counts the first sample as a change.
 			return began("max_over_time").Compare(">", began("min_over_time"))
 		}, Alert{
-			Summary: "Exporter " + instanceText + " lost its saved counters and recounted the stream: totals that span " +
+			Summary: "Exporter " + instanceText + " lost its saved counters and started over: totals that span " +
 				"the restart may be far too high.",
 			Description: "In the last {lookback:words}, the exporter started counting from a different " +
 				"first event than before. Its counters decreased. Prometheus treats a decrease as a counter reset, so it " +
-				"adds the recounted events a second time.",
-			Meaning: "An exporter lost its saved counters and recounted a stream that no longer contains all earlier " +
-				"events. Totals may be far too high for time ranges that include the recount.",
+				"adds the earlier events a second time.",
+			Meaning: "An exporter lost its saved counters and started over with a stream that no longer contains all earlier " +
+				"events. Totals may be far too high for time ranges that include the restart.",
 			Threshold: "the timestamp of the first event that an exporter counted changed in the last {lookback}. That " +
 				"timestamp normally never changes",
 		}),

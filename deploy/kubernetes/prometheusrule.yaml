@@ -1442,11 +1442,11 @@ spec:
           annotations:
             summary: >-
               Exporter {{ $labels.instance }} of
-              {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} lost its saved counters and recounted the stream: totals that
-              span the restart may be far too high.
+              {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} lost its saved counters and started over: totals that span the
+              restart may be far too high.
             description: >-
               In the last day, the exporter started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a
-              counter reset, so it adds the recounted events a second time.
+              counter reset, so it adds the earlier events a second time.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedAnew.md

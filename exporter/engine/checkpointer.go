@@ -91,6 +91,12 @@ func (c *checkpointer) force() {
 	c.trigger()
 }
 
+// saveNow is like force, but waits for the checkpoint.
+func (c *checkpointer) saveNow() error {
+	c.forced.Store(true)
+	return c.save()
+}
+
 // setInterval changes the checkpoint interval without blocking.
 func (c *checkpointer) setInterval(d time.Duration) {
 	select {

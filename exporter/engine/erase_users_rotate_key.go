@@ -8,14 +8,12 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
 
 // GenerationStore is a Store that also gives access to older checkpoints.
@@ -156,27 +154,27 @@ func Rekey(cfg config.Config, store GenerationStore, next func() (key [16]byte, 
 	}
 	before := readCounters(set)
 	set.Rekey(key)
-	noteForgottenUsers(cp, set, cfg.KPIs.Session.Location)
+	noteForgottenUsers(cp, set, cfg)
 	cfg.KeyID = id
 	cp.KeyID = id
 	return id, rewrite(cfg, store, cp, set, before)
 }
 
 // noteForgottenUsers records in the checkpoint's report history that the set no longer recognizes its users.
-func noteForgottenUsers(cp *Checkpoint, set *collectors.Set, zone *time.Location) {
-	for i, section := range cp.Raw {
-		if section.Name != history.SectionName {
-			continue
-		}
-		recorder, err := history.Restore(section, set, zone)
-		if err != nil { // the exporter reports the damage when it starts
-			return
-		}
-		recorder.UsersForgotten()
-		w := codec.NewWriter(nil)
-		recorder.Section().Write(w)
-		cp.Raw[i].Data = w.Bytes()
+func noteForgottenUsers(cp *Checkpoint, set *collectors.Set, cfg config.Config) {
+	section, ok := cp.historySection()
+	if !ok {
+		return
 	}
+	recorder, err := cp.restoreHistory(set, cfg.KPIs.Session.Location)
+	if err != nil { // the exporter reports the damage when it starts
+		return
+	}
+	recorder.UsersForgotten()
+	w := codec.NewWriter(nil)
+	saved := recorder.Section()
+	saved.Write(w)
+	cp.Raw = []collectors.RawSection{{Name: section.Name, Version: saved.Version, Data: w.Bytes()}}
 }
 
 // rewrite checks that no counter has changed, saves the modified state as a new checkpoint at the

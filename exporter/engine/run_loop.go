@@ -44,7 +44,7 @@ func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 	e.prepareReopening()
 	info, err := e.openSource(ctx)
 	if err == nil && info.FilterChange != nil && e.cfg.OnMismatch == config.Reset {
-		err = info.FilterChange // the administrator has asked for a recount
+		err = info.FilterChange // the administrator has asked to start over
 	}
 	if err == nil {
 		err = checkCoversWatermark(info, e.gate.watermarkIn(e.Position()).Seq)
@@ -59,7 +59,7 @@ func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 		return err
 	}
 	if e.loadErr != nil && info.First > 1 {
-		return fmt.Errorf("%w, and %s; restore a backup if you have one; alternatively, %s", e.loadErr, missingStart(info), RecountHint)
+		return fmt.Errorf("%w, and %s; restore a backup if you have one; alternatively, %s", e.loadErr, missingStart(info), StartOverHint)
 	}
 	e.loadErr = nil
 	e.tailMissingSince = time.Time{}

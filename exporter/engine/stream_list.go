@@ -39,7 +39,7 @@ func (e *Engine) reconcileList(m *stream.Mismatch) error {
 	resume := m.Resume
 	switch policy := e.cfg.OnMismatch; {
 	case e.total(collectors.Events) == 0: // as with a new mapping, the history is worth more than the rejections
-		e.recount()
+		e.readFromStart()
 		e.switchSettings(e.cfg)
 		return nil
 	case m.Field == stream.FieldStreams:

@@ -114,6 +114,7 @@ func (e *Engine) startOver(m *stream.Mismatch) {
 	}
 	e.log.Warn("switching to another stream", "field", m.Field, "have", m.Have, "want", m.Want)
 	if e.cfg.OnMismatch == config.Reset {
+		noteSettingsChange(&e.recorder.Recount, e.cfg.ChangesFrom(e.active), e.set.Clock()) // the report history stays
 		e.activate(e.cfg)
 		e.discardCounts(e.recorder.Restart(e.cfg.KPIs))
 		e.settingsSaved = true

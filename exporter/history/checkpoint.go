@@ -13,11 +13,15 @@ import (
 // releases up to 0.5.0 lack it.
 const SectionName = "history"
 
-const sectionVersion = 1
+// RecountVersion is the first version of the section that has the whole Recount, and not only its MissedUntil.
+const RecountVersion = 2
+
+const sectionVersion = RecountVersion
 
 // Section takes a snapshot of the Recorder for a checkpoint of its Set.
 func (r *Recorder) Section() codec.Section {
-	s := saved{files: r.Unstored(0), hasOpenDay: r.day != nil, interrupted: r.interrupted, missedUntil: r.missedUntil, lateStart: r.lateStart}
+	s := saved{files: r.Unstored(0), hasOpenDay: r.day != nil, interrupted: r.interrupted, lateStart: r.lateStart}
+	s.recount = r.Recount
 	return codec.Section{Name: SectionName, Version: sectionVersion, Write: s.write}
 }
 
@@ -26,14 +30,15 @@ type saved struct {
 	files       []File // the last file is the open day, if there is one
 	hasOpenDay  bool
 	interrupted bool
-	missedUntil int64
 	lateStart   lateStart
+	recount     Recount
+	rules       uint64 // the collectors.RulesVersion of the release that wrote the section
 }
 
 func (s *saved) write(w *codec.Writer) {
 	w.Bool(s.hasOpenDay)
 	w.Bool(s.interrupted)
-	w.Int(s.missedUntil)
+	w.Int(s.recount.MissedUntil)
 	w.Int(s.lateStart.knownSince)
 	w.Int(s.lateStart.until)
 	w.Uint(uint64(len(s.files)))
@@ -42,20 +47,34 @@ func (s *saved) write(w *codec.Writer) {
 		w.String(f.Name())
 		w.String(string(data))
 	}
+	w.Uint(collectors.RulesVersion)
+	w.Int(s.recount.Changed)
+	w.Int(s.recount.Due)
+	w.Int(s.recount.InputChanged)
+	w.Int(s.recount.OtherMappingUntil)
 }
 
 func readSection(section collectors.RawSection) (*saved, error) {
-	if section.Version != sectionVersion {
+	if section.Version < 1 || section.Version > sectionVersion {
 		return nil, fmt.Errorf("section %s has version %d, which this version of bot-exporter cannot read", SectionName, section.Version)
 	}
 	r := codec.NewReader(section.Data)
-	s := &saved{hasOpenDay: r.Bool(), interrupted: r.Bool(), missedUntil: r.Int(), lateStart: lateStart{r.Int(), r.Int()}}
+	s := &saved{hasOpenDay: r.Bool(), interrupted: r.Bool()}
+	s.recount.MissedUntil = r.Int()
+	s.lateStart = lateStart{r.Int(), r.Int()}
 	for range r.Len(2) {
 		label, ok := ParseName(r.String())
 		if !ok {
 			r.Fail()
 		}
 		s.files = append(s.files, InMemory(label, bytes.Clone(r.Bytes()))) // a copy, so that the rest of the checkpoint can be freed
+	}
+	if section.Version >= RecountVersion {
+		s.rules = r.Uint()
+		s.recount.Changed = r.Int()
+		s.recount.Due = r.Int()
+		s.recount.InputChanged = r.Int()
+		s.recount.OtherMappingUntil = r.Int()
 	}
 	if s.hasOpenDay && len(s.files) == 0 {
 		r.Fail()
@@ -66,13 +85,13 @@ func readSection(section collectors.RawSection) (*saved, error) {
 	return s, nil
 }
 
-// FilesIn returns the files in a checkpoint section, and the section's MissedUntil.
-func FilesIn(section collectors.RawSection) (files []File, missedUntil int64, err error) {
+// FilesIn returns the files in a checkpoint section, and the state of the recount.
+func FilesIn(section collectors.RawSection) ([]File, Recount, error) {
 	s, err := readSection(section)
 	if err != nil {
-		return nil, 0, err
+		return nil, Recount{}, err
 	}
-	return s.files, s.missedUntil, nil
+	return s.files, s.recount, nil
 }
 
 // Restore is like NewRecorder, but continues from a section of the checkpoint from which the set was restored.
@@ -81,7 +100,10 @@ func Restore(section collectors.RawSection, set *collectors.Set, zone *time.Loca
 	if err != nil {
 		return nil, err
 	}
-	r := &Recorder{zone: zone, finished: s.files, interrupted: s.interrupted, missedUntil: s.missedUntil, lateStart: s.lateStart}
+	r := &Recorder{zone: zone, finished: s.files, interrupted: s.interrupted, lateStart: s.lateStart, Recount: s.recount}
+	if s.rules != collectors.RulesVersion {
+		r.Recount.rulesChanged(set.Clock())
+	}
 	if s.hasOpenDay {
 		last := len(s.files) - 1
 		if r.day, err = new(Decoder).Decode(s.files[last], true); err != nil {

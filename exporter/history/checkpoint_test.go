@@ -1,6 +1,7 @@
 package history
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -19,19 +20,19 @@ func TestCheckpointKeepsWhatTheHistoryLacks(t *testing.T) {
 	c.send(start.AddDate(0, 0, 1))
 	c.restart(t)
 	assert.Equal(t, lateStart{5, 5 + int64(7*24*time.Hour)}, c.lateStart)
-	files, missedUntil, err := FilesIn(raw(c.Section()))
+	files, recount, err := FilesIn(raw(c.Section()))
 	require.NoError(t, err)
 	assert.Equal(t, []Range{{afterHours(0), afterHours(15)}, {afterHours(15), afterHours(24)}}, rangesOf(files))
-	assert.Equal(t, afterHours(0), missedUntil)
+	assert.Equal(t, afterHours(0), recount.MissedUntil)
 	assert.Zero(t, decoded(t, files[0]).UsersSince, "the set is older than the recorder")
-	c.Filled()
-	assert.Zero(t, c.MissedUntil())
+	c.Recount.Finish(c.set.Clock(), &c.cfg.Session)
+	assert.Zero(t, c.Recount.MissedUntil)
 }
 
 func TestInvalidSectionIsRefused(t *testing.T) {
-	section := func(s saved) collectors.RawSection { return raw(codec.Section{Version: 1, Write: s.write}) }
+	section := func(s saved) collectors.RawSection { return raw(codec.Section{Version: sectionVersion, Write: s.write}) }
 	newer := section(saved{})
-	newer.Version = 2
+	newer.Version = 3
 	for name, s := range map[string]collectors.RawSection{
 		"newer version": newer,
 		"empty":         {Version: 1},
@@ -43,5 +44,40 @@ func TestInvalidSectionIsRefused(t *testing.T) {
 		require.ErrorContains(t, err, "section history", name)
 	}
 	_, _, err := FilesIn(newer)
-	require.EqualError(t, err, "section history has version 2, which this version of bot-exporter cannot read")
+	require.EqualError(t, err, "section history has version 3, which this version of bot-exporter cannot read")
+}
+
+func TestSectionOfAnEarlierReleaseMakesARecountDue(t *testing.T) {
+	c := newCounter(collectors.Defaults())
+	c.send(start)
+	c.send(start.Add(time.Hour))
+	current := raw(c.Section())
+	const newFields = 5 // each has one byte here
+	first := collectors.RawSection{Name: SectionName, Version: 1, Data: current.Data[:len(current.Data)-newFields]}
+	otherRules := collectors.RawSection{Name: SectionName, Version: current.Version, Data: slices.Clone(current.Data)}
+	otherRules.Data[len(first.Data)]--
+	due := Recount{Changed: afterHours(1), Due: afterHours(1)}
+	want := contents(t, c.Unstored(0))
+	for name, s := range map[string]struct {
+		collectors.RawSection
+		want Recount
+	}{"same rules": {current, Recount{}}, "version 1": {first, due}, "other rules": {otherRules, due}} {
+		r, err := Restore(s.RawSection, c.set, time.UTC)
+		require.NoError(t, err, name)
+		assert.Equal(t, s.want, r.Recount, name)
+		assert.Equal(t, want, contents(t, r.Unstored(0)), name)
+	}
+}
+
+func TestRecountSurvivesARestartAndIsRepeatedOnce(t *testing.T) {
+	c := newCounter(collectors.Defaults())
+	c.send(start)
+	want := Recount{Changed: afterHours(0), Due: 2, InputChanged: 3, OtherMappingUntil: 4, MissedUntil: 5}
+	c.Recount = want
+	c.restart(t)
+	require.Equal(t, want, c.Recount)
+	c.Recount.Finish(afterHours(1), &c.cfg.Session)
+	require.Equal(t, afterHours(25), c.Recount.Due)
+	c.Recount.Finish(afterHours(25), &c.cfg.Session)
+	require.Zero(t, c.Recount.Due)
 }

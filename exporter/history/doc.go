@@ -8,7 +8,7 @@
 //   - Every checkpoint includes the open day and the finished days that are not on disk yet.
 //   - A finished day is written to disk only after such a checkpoint, so a restart never records that day again.
 //   - If a time is counted again, such as after a restore, [Merge] keeps one count of it. A stored count gives way only to
-//     a count that covers the same time and has at least as many messages.
+//     a count that covers the same time and has at least as many messages, or to a [Correction].
 //
 // The same messages always produce the same files. The package reads no clock and does no I/O; package storage stores the
 // files, and package report reads them.

@@ -65,6 +65,7 @@ type metricReader struct {
 	set      *collectors.Set
 	removals uint64
 	families []followedFamily
+	messages messageCounts // since the last read
 
 	scalars   []float64 // buffer
 	histogram metric.HistogramValue
@@ -108,7 +109,7 @@ func newMetricReader(set *collectors.Set, day *Day) *metricReader {
 }
 
 func (r *metricReader) clone() *metricReader {
-	c := &metricReader{set: r.set, removals: r.removals, families: slices.Clone(r.families)}
+	c := &metricReader{set: r.set, removals: r.removals, families: slices.Clone(r.families), messages: slices.Clone(r.messages)}
 	for i := range c.families {
 		c.families[i].series = slices.Clone(c.families[i].series)
 	}
@@ -159,6 +160,7 @@ func (r *metricReader) read(day *Day, step Step, at int64) {
 		r.families[i].findSeries(day, moved)
 		r.readFamily(&r.families[i], day, step, at)
 	}
+	r.messages.moveTo(day, step)
 }
 
 // readLevels is a faster form of read for the case that only time has passed.

@@ -22,8 +22,8 @@ type HistorySource struct {
 
 	// Live says that the files come from a running exporter that has caught up, rather than from a checkpoint.
 	Live bool
-	// MissedUntil is the stream time up to which the history has yet to be filled after an upgrade, or 0.
-	MissedUntil int64
+	// Recount says which days are not corrected yet.
+	Recount history.Recount
 
 	// Counted, if set, saves a search of the files outside the periods for a signal that a bot has never sent.
 	Counted func() Counted
@@ -41,6 +41,7 @@ func (h *HistorySource) Read(ctx context.Context, q *Query) (*Result, error) {
 	q.AdaptTo(Capabilities{Coverage: coverageOf(files), Resolution: history.Resolution, CountsUsers: true})
 	r := newHistoryReader(h, q)
 	r.start = files[0].From
+	r.result.Warnings = append(r.result.Warnings, h.Recount.Warnings(q.Previous.From, q.Period.To, q.Period.From.Location())...)
 	// Later days can still have visits and ratings that belong to the period. The newest day has all bots and channels.
 	s := &h.Settings
 	needed := streamRange(timetext.TimeRange{From: q.Previous.From, To: q.Period.To.Add(max(s.FeedbackWindow, s.RecontactWindow+s.MaxPast))})

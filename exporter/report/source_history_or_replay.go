@@ -20,9 +20,9 @@ func (h *HistorySource) NeedsReplay(p Period, extent func() (stream.Extent, erro
 	}
 	var neededSince time.Time
 	switch {
-	case boundaryAt(p.From) < h.MissedUntil, endsBefore(p.From):
+	case boundaryAt(p.From) < h.Recount.MissedUntil, endsBefore(p.From):
 		neededSince = p.From
-	case boundaryAt(bothPeriods.From) < h.MissedUntil,
+	case boundaryAt(bothPeriods.From) < h.Recount.MissedUntil,
 		!h.isInZone(bothPeriods),
 		!p.toleratesRounding() && !p.approximate,
 		!h.Live && p.endsNow && hasGap(), // a replay gains both the missing days and the newest events

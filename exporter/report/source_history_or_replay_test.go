@@ -35,7 +35,7 @@ func TestStreamIsReplayedOnlyIfItGivesABetterReport(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			h := decemberHistory()
 			h.Live = c.live
-			h.MissedUntil = c.missedUntil
+			h.Recount.MissedUntil = c.missedUntil
 			p := periodOf(t, c.from, c.to, c.now)
 			for start := 6.0; start <= 12; start++ {
 				extent := stream.Extent{From: inDecember(start), Messages: 1}

@@ -193,7 +193,7 @@ resources:
   limits: {memory: 1Gi}
 
 persistence:
-  # -- Store checkpoints on a persistent volume. Without a volume, every new pod starts from zero and recounts the
+  # -- Store checkpoints on a persistent volume. Without a volume, every new pod starts from zero and counts the
   # events that the stream still retains.
   enabled: true
   # -- Size of each pod's volume. For sizing, see deploy/docs/reference/capacity.md. To change the size after

@@ -113,6 +113,7 @@ func (b *broker) replay(cfg config.Config) []codec.Section {
 				reject = err.(*event.Reject) //nolint:errorlint // Decode returns nothing else
 			}
 			set.Apply(m.Time, &e, reject)
+			recorder.CountMessage("BOT_EVENTS", &m)
 		}
 	}
 	return append(set.Sections(), recorder.Section())

@@ -23,11 +23,17 @@ var ErrMemory = errors.New("the exporter came close to its memory limit")
 // Progress extends the function that a replay calls after each batch. The result pauses, and calls cancel if memory runs short.
 // The function pending returns the number of messages that the engine has not applied yet.
 func Progress(pending func() uint64, cancel context.CancelCauseFunc, progress func(done, all uint64)) func(done, all uint64) {
+	return ProgressWithin(maxHeapShare, pending, cancel, progress)
+}
+
+// ProgressWithin is like Progress, but lets the live heap reach the given share of GOMEMLIMIT.
+func ProgressWithin(share float64, pending func() uint64, cancel context.CancelCauseFunc, progress func(done, all uint64)) func(
+	done, all uint64) {
 	heap := newHeapGuard()
 	resumed := time.Now()
 	return func(done, all uint64) {
 		progress(done, all)
-		if heap.exceeded() {
+		if heap.exceeds(share) {
 			cancel(ErrMemory)
 		}
 		time.Sleep(replayPause(pending(), time.Since(resumed)))
@@ -53,10 +59,10 @@ func newHeapGuard() heapGuard {
 	return heapGuard{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/gomemlimit:bytes"}}
 }
 
-func (g heapGuard) exceeded() bool {
+func (g heapGuard) exceeds(share float64) bool {
 	tooLarge := func() bool {
 		metrics.Read(g)
-		return float64(g[0].Value.Uint64()) > maxHeapShare*float64(g[1].Value.Uint64())
+		return float64(g[0].Value.Uint64()) > share*float64(g[1].Value.Uint64())
 	}
 	if !tooLarge() {
 		return false

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/incident"
+	"github.com/bot-exporter/bot-exporter/exporter/recount"
 )
 
 // Options describe the rest of the process to the status page.
@@ -27,6 +28,8 @@ type Options struct {
 
 	Storage       func() *StorageProblem    // returns the embedded NATS server's shortage of storage, or nil; may be nil
 	RejectedReads func() map[string]float64 // counts the GET and HEAD requests that the receiver rejected, by reason; may be nil
+
+	Recount func() recount.Status // may be nil
 
 	Cause    func(incident.Subject) incident.Cause // returns the likely cause of an open incident; may be nil
 	Releases incident.ReleaseFinder                // may be nil

@@ -53,7 +53,7 @@ func historySource(ctx context.Context, in *input.Events, storagePath string, o 
 		return nil
 	}
 
-	source := &report.HistorySource{Files: stored.Files, Settings: in.Config.KPIs.Session, MissedUntil: stored.MissedUntil, List: cp.Cursor}
+	source := &report.HistorySource{Files: stored.Files, Settings: in.Config.KPIs.Session, Recount: stored.Recount, List: cp.Cursor}
 	source.Counted = func() report.Counted {
 		counters, err := stored.Counters()
 		if err != nil {

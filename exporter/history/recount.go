@@ -1,0 +1,78 @@
+package history
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/session"
+)
+
+// Recount says what was counted with other rules or another mapping, and when it is counted again. Its fields are stream
+// times in Unix nanoseconds, or 0.
+type Recount struct {
+	Changed int64 // the last change of the rules or the settings
+	Due     int64 // the next automatic recount
+	// InputChanged is the last change of the mapping or of the settings that select events. An automatic recount starts there,
+	// because only the user knows whether they suit the earlier messages.
+	InputChanged      int64
+	OtherMappingUntil int64 // the history has days up to here that were counted with another mapping
+	MissedUntil       int64 // the messages up to here were counted without a Recorder, as releases up to 0.5.0 do
+}
+
+func (r *Recount) rulesChanged(at int64) {
+	r.Changed = at
+	r.Due = at
+}
+
+// Finish notes that the messages up to the given time have been counted again. The chats that were open at the change close
+// with a mix of old and new rules, so the recount is due once more when they have closed.
+func (r *Recount) Finish(at int64, settings *session.Config) {
+	r.MissedUntil = 0
+	r.Due = r.Changed + int64(settings.LongestTimeout()+time.Hour)
+	if r.Due <= at {
+		r.Due = 0
+	}
+}
+
+// Confirm notes that the user has declared the mapping right for all messages, and that the recount has kept some days up to the
+// given time.
+func (r *Recount) Confirm(keptUntil int64) {
+	r.InputChanged = 0
+	r.OtherMappingUntil = min(r.OtherMappingUntil, keptUntil)
+}
+
+// OtherMapping returns a warning if a period that starts at the given time includes days of another mapping. Otherwise, it
+// returns "".
+func (r Recount) OtherMapping(from time.Time, zone *time.Location) string {
+	if !from.Before(time.Unix(0, r.OtherMappingUntil)) || r.OtherMappingUntil == 0 {
+		return ""
+	}
+	until := formatTime(r.OtherMappingUntil, zone)
+	if r.InputChanged == 0 {
+		return fmt.Sprintf("Some or all days up to %s were counted with another mapping. The recount could not correct them.", until)
+	}
+	return fmt.Sprintf("The days up to %s were counted with another mapping. If the current mapping also reads their messages "+
+		"correctly, run bot-exporter recount.", until)
+}
+
+// Warnings describes the counts between two times that are not corrected yet.
+func (r Recount) Warnings(from, to time.Time, zone *time.Location) (warnings []string) {
+	if text := r.OtherMapping(from, zone); text != "" {
+		warnings = append(warnings, text)
+	}
+	changed := time.Unix(0, r.Changed)
+	switch {
+	case r.Due == 0 || !from.Before(time.Unix(0, r.Due)):
+	case r.Due <= r.Changed:
+		warnings = append(warnings, fmt.Sprintf("The days up to %s have not been recounted since the upgrade. The exporter's status "+
+			"page shows the progress.", formatTime(r.Due, zone)))
+	case to.After(changed):
+		warnings = append(warnings, fmt.Sprintf("The chats that were open on %s are counted partly with earlier rules or settings. "+
+			"The exporter corrects their outcomes on %s.", formatTime(r.Changed, zone), formatTime(r.Due, zone)))
+	}
+	return warnings
+}
+
+func formatTime(at int64, zone *time.Location) string {
+	return time.Unix(0, at).In(zone).Format("2006-01-02 15:04 MST")
+}
