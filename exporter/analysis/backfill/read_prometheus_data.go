@@ -27,6 +27,9 @@ import (
 type dataDir struct {
 	blocks []*storedBlock
 	wal    map[string][]*walSeries // keyed by metric name
+	// walStart is the end of the newest block that Prometheus wrote from its WAL. The WAL keeps older
+	// samples for some hours, but a deletion marks them only in the blocks, so they must be ignored.
+	walStart int64
 }
 
 type storedBlock struct {
@@ -89,6 +92,9 @@ func (s *dataDir) openBlocks(dir string) error {
 			return errors.Join(err, b.index.Close())
 		}
 		s.blocks = append(s.blocks, b)
+		if len(m.Compaction.Hints) == 0 {
+			s.walStart = max(s.walStart, m.MaxTime)
+		}
 	}
 	return nil
 }
@@ -181,6 +187,7 @@ func (s *dataDir) eachSeries(ctx context.Context, name string, matchers []Label,
 			return err
 		}
 	}
+	from = max(from, s.walStart)
 	for _, l := range s.wal[name] {
 		if !slices.ContainsFunc(matchers, func(w Label) bool { return l.labels.Get(w.Name) != w.Value }) {
 			f(l.labels, func(yield func(int64, float64) bool) { yieldSamples(l.chunk, l.deleted, from, yield) })

@@ -55,6 +55,13 @@ func timeOfDay(t *testing.T, text string) time.Time {
 func writeDataDir(t *testing.T, text, storeKind string) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
+	addSamples(t, dir, text, storeKind)
+	return dir
+}
+
+// addSamples is like writeDataDir, but writes to an existing directory.
+func addSamples(t *testing.T, dir, text, storeKind string) {
+	t.Helper()
 	to := newSampleStore(t, dir, storeKind)
 	for line := range strings.Lines(text) {
 		name, rest, _ := strings.Cut(line, "{")
@@ -88,7 +95,6 @@ func writeDataDir(t *testing.T, text, storeKind string) (dir string) {
 		}
 	}
 	to.close()
-	return dir
 }
 
 // blockValues writes h as blocks and reads them back. It returns one line per series, with the
@@ -171,6 +177,19 @@ func TestReconciledHistoryContinuesIntoExistingSamples(t *testing.T) {
 	}
 	text := string(txtar.Format(&txtar.Archive{Comment: a.Comment, Files: append(a.Files[:1:1], have...)}))
 	golden.File(t, file, text)
+}
+
+// Prometheus deletes samples from its blocks, but not the copies that remain in its WAL.
+func TestDeletedSamplesThatRemainInTheWALAreIgnored(t *testing.T) {
+	const series = `bot_custom_events_total{bot="shop",channel="web",event="sale",job="bots"} `
+	dir := writeDataDir(t, series+"08:00:00.5=0 08:10:00.5=7 08:20:00.5=8", "log")
+	addSamples(t, dir, series+"08:00:00.5=0 08:10:00.5=7 08:00:00.5=deleted 08:10:00.5=deleted", "block")
+	const events = `08:01:00 shop web - custom "event":"sale"` + "\n08:30:00"
+	h := scenarioHistory(t, events, 5*time.Minute, 0, collectors.CustomEvents.Name)
+	target := []Label{{Name: "job", Value: "bots"}}
+	_, err := h.Reconcile(t.Context(), dir, target, timeOfDay(t, "08:30:00"), true)
+	require.NoError(t, err)
+	require.Equal(t, series+"7 8 8 8 8\n", blockValues(t, h, target))
 }
 
 func TestZerosAreAddedIfASeriesStartsWithItsFirstRise(t *testing.T) {
