@@ -159,15 +159,15 @@ func TestBackfillKeepsSamplesOfOtherTargets(t *testing.T) {
 		p.Ready()
 		return p
 	}
-	backfill := func(job string, flags ...string) string {
-		code, _, log := runCommand(t, "", append([]string{"backfill", "--events=" + events, "--step=5m", "--label=job=" + job}, flags...)...)
+	backfill := func(instance string, flags ...string) string {
+		code, _, log := runCommand(t, "", append([]string{"backfill", "--events=" + events, "--step=5m", "--label=instance=" + instance}, flags...)...)
 		require.Equal(t, 0, code, log)
 		return log
 	}
 	p := start()
 	backfill("other", "--to=remote-write", "--output="+p.URL())
 	now := time.Now()
-	const all = `sum(count_over_time(bot_events_total{job="other"}[2d]))`
+	const all = `sum(count_over_time(bot_events_total{instance="other"}[2d]))`
 	before := p.queryAt(now, all)
 	require.Len(t, before, 1)
 
@@ -196,7 +196,7 @@ func TestBackfillKeepsSamplesOfOtherTargets(t *testing.T) {
 	require.Equal(t, 0, p.Stop(syscall.SIGTERM))
 	p = start()
 	require.Equal(t, before, p.queryAt(now, all))
-	const ours = `count(bot_events_total{job="bots"})`
+	const ours = `count(bot_events_total{instance="bots"})`
 	require.Len(t, p.queryAt(now.Add(-4*time.Hour), ours), 1)
 	require.Empty(t, p.queryAt(now.Add(-150*time.Minute), ours))
 }

@@ -16,7 +16,8 @@ import (
 
 // join describes how a backfilled series connects to the samples that Prometheus already has.
 type join struct {
-	end int64 // end of the backfilled samples in Unix milliseconds, exclusive
+	begin, end int64    // period of the backfilled samples in Unix milliseconds; end is exclusive
+	first      []uint64 // value at begin, before the offsets are applied; nil if only zeros are backfilled
 	// offsets holds the backfilled value minus the value in Prometheus, at the time where the two
 	// meet. A counter or gauge has one offset, and a histogram has one for each bucket, the sum and
 	// the count. The slice is nil if all values agree.
@@ -58,7 +59,7 @@ func seriesNames(d *metric.Def) []string {
 	return names
 }
 
-// sample is the first sample of a Prometheus series. For a native histogram, v is the observation
+// sample is a sample of a Prometheus series. For a native histogram, v is the observation
 // count.
 type sample struct {
 	at int64
@@ -79,6 +80,31 @@ func (s *dataDir) firstSamples(ctx context.Context, d *metric.Def, target []Labe
 					all[l.Hash()] = sample{at, v}
 				}
 				return
+			}
+		})
+		if err != nil {
+			return nil, fmt.Errorf("read existing samples from the Prometheus data directory: %w", err)
+		}
+	}
+	return all, nil
+}
+
+// lastSamples is like firstSamples, but returns the last sample of each series between from and until, inclusive.
+func (s *dataDir) lastSamples(ctx context.Context, d *metric.Def, target []Label, from, until int64) (map[uint64]sample, error) {
+	all := map[uint64]sample{}
+	for _, name := range seriesNames(d) {
+		err := s.eachSeries(ctx, name, target, from, func(l labels.Labels, samples iter.Seq2[int64, float64]) {
+			last := all[l.Hash()]
+			for at, v := range samples {
+				if at > until {
+					break
+				}
+				if at > last.at && !math.IsNaN(v) {
+					last = sample{at, v}
+				}
+			}
+			if last.at != 0 {
+				all[l.Hash()] = last
 			}
 		})
 		if err != nil {
@@ -166,7 +192,11 @@ func (r *familyReader) computeJoin(series int, times []int64, next continuation,
 	begin = len(times)
 	risen := false
 	err = r.eachRun(series, func(from, _ int, words []uint64) error {
-		begin = min(begin, from)
+		if j.first == nil {
+			begin = from
+			j.begin = times[from]
+			j.first = slices.Clone(words[:r.parts])
+		}
 		if v := math.Float64frombits(words[r.parts-1]); v > 0 && !risen {
 			risen = true
 			risesAtStart := from == first || from == first-1
