@@ -129,7 +129,16 @@ func TestTotalFailureRightAfterARecountOpensAnIncident(t *testing.T) {
 	again.fallbackDays(10, 1)
 	r.set.AdoptBaselines(Replay{Set: again.set, Changed: r.stored})
 	r.replayer = r.restarted(t)
-	r.chat(2, 6*time.Minute, chatsWithSignals["fallback"]...)
-	r.chat(10, 6*time.Minute, userMessage)
-	require.Contains(t, r.gauge(IncidentStart, 0), "abandonment up")
+	fresh := newBaselineRun(Defaults())
+	fresh.fallbackDays(10, 1)
+	require.Equal(t, fresh.unansweredChatsUntilIncident(t), r.unansweredChatsUntilIncident(t))
+}
+
+func (r *baselineRun) unansweredChatsUntilIncident(t *testing.T) (chats int) {
+	for r.gauge(IncidentStart, 0)["abandonment up"] == 0 {
+		require.Less(t, chats, 100, "no incident has opened")
+		r.chat(1, 6*time.Minute, userMessage)
+		chats++
+	}
+	return chats
 }
