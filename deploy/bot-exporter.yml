@@ -66,7 +66,8 @@ time:
   # that is further ahead is counted at the time when it was stored.
   max_future: 5m
   # Largest forward jump in the NATS server's clock that the exporter accepts without confirmation.
-  # A larger jump is ignored unless the event's own timestamp or the next message confirms it.
+  # A larger jump is ignored if the event's own timestamp contradicts it, unless the next message
+  # jumps too.
   max_jump: 1d
 
 limits:

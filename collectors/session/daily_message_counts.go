@@ -27,6 +27,14 @@ func newDays(l *time.Location) days { return days{location: l, users: map[dayCel
 
 func (d *days) due(clock int64) bool { return clock >= d.end }
 
+// lastInstant returns the last nanosecond of the current day, or noStep if the day has nothing to report.
+func (d *days) lastInstant() int64 {
+	if len(d.users) == 0 {
+		return noStep
+	}
+	return d.end - 1
+}
+
 // advance ends the current day if stream time has passed midnight. In that case, it appends to out
 // how many users sent each number of messages, and resets the counts.
 func (d *days) advance(clock int64, out []Day) []Day {

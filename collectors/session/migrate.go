@@ -59,6 +59,9 @@ func (t *State) loadOldVersion(section string, r *codec.Reader) bool {
 	switch {
 	case section == mainSection && r.Version < 3:
 		t.loadSmallV1(r)
+	case section == mainSection && r.Version < 5: // only messages moved the clock
+		t.loadFromClock(r)
+		t.messageClock = t.clock
 	case section == usersSection && r.Version < 3:
 		t.users.known.Restore(r, t.getUserV1)
 	case section == chatsSection && r.Version < 3:
@@ -96,6 +99,7 @@ func (t *State) getRatedMessageV3(r *codec.Reader, m *ratedMessage) {
 // loadSmallV1 reads mainSection in version 1, which had no doubted clock, chat numbers or topics.
 func (t *State) loadSmallV1(r *codec.Reader) {
 	t.clock = r.Int()
+	t.messageClock = t.clock
 	t.loadNames(r)
 	t.loadUserCounts(r)
 }

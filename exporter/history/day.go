@@ -189,8 +189,8 @@ const (
 	ReleaseGap = 10 * time.Minute
 )
 
-// Stalls lists the times in which the NATS clock was behind stream time, because it had been ahead earlier.
-// The events that were stored during a stall count at its end.
+// Stalls lists the times in which the stored times were behind stream time, because the NATS clock had been ahead earlier, or because
+// the exporter switched to a stream with older messages. The events that were stored during a stall count at its end.
 type Stalls []Range
 
 const (

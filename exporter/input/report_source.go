@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/input/count"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
@@ -36,11 +37,20 @@ func (in *Events) ReportSource(period report.Period, limits count.StreamOptions)
 	}
 	source.FromFile = true
 	source.SinglePass = !in.File.Repeatable()
-	source.Finish = in.CloseLastChats
+	source.Finish = in.finishFile
 	if in.File.Log != nil {
 		s := &in.File.Log.Summary
 		source.ChatLog = in.DescribeChatLog()
 		source.Notes = func() (about, warnings []string) { return s.Lines(), s.Warnings }
 	}
 	return source
+}
+
+// finishFile closes the last chats of a file, and ends its last day if that day is over.
+func (in *Events) finishFile(set *collectors.Set) {
+	lastEvent := time.Unix(0, set.MessageClock()).In(in.Config.KPIs.Session.Location)
+	in.CloseLastChats(set)
+	if end := session.EndOfDay(lastEvent); end.Before(time.Now()) {
+		set.AdvanceTo(end.UnixNano())
+	}
 }

@@ -23,7 +23,7 @@ type Events struct {
 	Run        func(context.Context, *collectors.Set) (until time.Time, err error)
 	SinglePass bool // set if the events can be read only once, so Run must not be called again
 
-	// Finish, if set, is called after Run. It closes the last chats by applying clock ticks that are
+	// Finish, if set, is called after Run. It closes the last chats by advancing the clock in steps that are
 	// later than the last event. Its counts belong to the time at which the events end.
 	Finish func(*collectors.Set)
 	// Notes, if set, is called after Run. It returns a description of the input and the warnings about

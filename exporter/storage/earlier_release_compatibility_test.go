@@ -47,6 +47,8 @@ func TestCheckpointsOfEarlierReleasesLoad(t *testing.T) {
 			cfg.Session.Key = key
 			set := collectors.New(cfg)
 			require.NoError(t, set.Restore(cp.Raw))
+			require.Positive(t, set.Clock())
+			require.Equal(t, set.Clock(), set.MessageClock(), "only messages moved the clock of earlier releases")
 			released := samples(string(gunzip(t, filepath.Join(from, "metrics.gz"))))
 			require.Greater(t, len(released), 40)
 			opened := samples(renderText(t, set))

@@ -43,6 +43,9 @@ func (l *rejectionLog) add(_ int64, _ *event.Event, r *event.Reject) {
 
 // advance must be called before the stream time advances to next.
 func (l *rejectionLog) advance(set *collectors.Set, next int64) {
+	if next < set.ClockTarget() { // Rejections can only begin with a message, not with a step on the way to it.
+		return
+	}
 	if len(l.points) == 0 || next-l.points[len(l.points)-1].at >= int64(time.Minute) {
 		l.points = append(l.points, l.read(set, next))
 	}

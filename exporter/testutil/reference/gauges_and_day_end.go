@@ -1,6 +1,9 @@
 package reference
 
-import "time"
+import (
+	"sort"
+	"time"
+)
 
 func hourOf(t time.Time) int64   { return floorDiv(t.Unix(), 3600) }
 func minuteOf(t time.Time) int64 { return floorDiv(t.Unix(), 60) }
@@ -21,13 +24,20 @@ func (f *model) within(hour int64, length time.Duration) bool {
 }
 
 // dayOf returns the local date of stream time.
-func (f *model) dayOf() string { return f.clock.In(f.opt.Location).Format(time.DateOnly) }
+func (f *model) dayOf() string { return f.dateOf(f.clock) }
 
-// endDays records the number of messages per user for each day that has ended.
-//
-// Decision: A day ends when stream time reaches a later local date.
-func (f *model) endDays() {
+func (f *model) dateOf(t time.Time) string { return t.In(f.opt.Location).Format(time.DateOnly) }
+
+// lastInstantBefore returns the last nanosecond of the clock's day, which must end before the given time.
+func (f *model) lastInstantBefore(later time.Time) time.Time {
 	today := f.dayOf()
+	isLater := func(nanoseconds int) bool { return f.dateOf(f.clock.Add(time.Duration(nanoseconds))) > today }
+	left := sort.Search(int(later.Sub(f.clock)), isLater)
+	return f.clock.Add(time.Duration(left - 1))
+}
+
+// endDaysBefore records the number of messages per user for each day before the given local date.
+func (f *model) endDaysBefore(today string) {
 	for id, messages := range f.days {
 		if id.day < today {
 			f.series.observe("bot_user_messages", id.pair.labels(nil), float64(messages))
