@@ -7,6 +7,9 @@
 // of a batch. Checkpoints and scrapes take the same mutex, so they always see the state between two
 // batches. Package web reads the state through [Engine.Read], and package expose renders it.
 //
+// While no message arrives, the engine advances the clock of the Set to a minute before the time at which the stream's leader last
+// confirmed that nothing is pending. The next message would take the same steps, so replicas and replays still agree.
+//
 // The engine guarantees that every message is counted exactly once and that no scraped counter ever
 // decreases. Three rules ensure this:
 //

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -134,12 +135,32 @@ func TestReturningHelpDeskStartsNoChats(t *testing.T) {
 	require.True(t, c.Position().Cursor.HasGapAt(hoursAgo(5)[0].UnixNano()))
 }
 
+// pastClock sets back the time that a server reports. A test that builds a history in stages needs it, because the exporter would
+// otherwise advance to the present in the first stage.
+type pastClock struct {
+	at        time.Time
+	isPresent atomic.Bool
+}
+
+func pastClockAt(at time.Time) *pastClock { return &pastClock{at: at} }
+
+func (c *pastClock) moveToPresent() { c.isPresent.Store(true) }
+
+func (c *pastClock) apply(info *jetstream.StreamInfo) {
+	if !c.isPresent.Load() {
+		info.TimeStamp = c.at
+	}
+}
+
 func TestRolledBackStreamLeavesAGapInTheHistory(t *testing.T) {
 	t.Parallel()
 	tm := newBackdatedTeam(t)
 	tm.restore("A", "{}", hoursAgo(9)...)
 	tm.restore("B", "{}", hoursAgo(8, 7)...)
+	clock := pastClockAt(hoursAgo(6)[0])
+	tm.changeInfo("B", clock.apply)
 	tm.count("A,B", "a=1 b=2 lost=0")
+	clock.moveToPresent()
 	tm.restore("B", "{}", hoursAgo(8)...)
 	tm.send("a.x")
 	c := tm.start("A,B")

@@ -195,13 +195,18 @@ func TestMessagesThatExpiredUnreadLeaveAGapOnTheirOwnDays(t *testing.T) {
 			t.Parallel()
 			tm := newBackdatedTeam(t)
 			tm.subjects = c.subjects
-			tm.changeInfo("B", func(info *jetstream.StreamInfo) { info.Created = hoursAgo(100)[0] }) // as if it had never been restored
+			clock := pastClockAt(hoursAgo(88)[0])
+			tm.changeInfo("B", func(info *jetstream.StreamInfo) {
+				info.Created = hoursAgo(100)[0] // as if it had never been restored
+				clock.apply(info)
+			})
 			tm.restore("A", "{}", hoursAgo(90)...)
 			tm.restore("B", c.payload, hoursAgo(89)...)
 			first := tm.start("A,B")
 			first.waitFor("it is live", func() bool { return first.Status().Phase == engine.PhaseLive })
 			first.stop()
 
+			clock.moveToPresent()
 			tm.restore("A", "{}", hoursAgo(90, 70, 50, 2)...)
 			tm.restore("B", c.payload, hoursAgo(89, 60, 10)...)
 			require.NoError(t, tm.stream("B").Purge(t.Context(), jetstream.WithPurgeSequence(3)))

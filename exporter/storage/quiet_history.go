@@ -10,10 +10,16 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
 
-// ExtendHistory continues a history that was loaded from dir up to the given time, as a running exporter does. The caller
-// asserts that the stream has no message between the history's checkpoint and that time. The rolling counts of users fall
-// even without messages, so ExtendHistory needs memory for the whole state.
-func ExtendHistory(h *History, dir string, until time.Time) error {
+// Pause is the time after a checkpoint in which the stream has no message.
+type Pause struct {
+	End time.Time
+	// ClockEnd is how far an exporter advances its clock, in Unix nanoseconds. It is before End while a message may still arrive.
+	ClockEnd int64
+}
+
+// ExtendHistory continues a history that was loaded from dir over a pause, as a running exporter does. Chats time out and the rolling
+// counts of users fall even without messages, so ExtendHistory needs memory for the whole state.
+func ExtendHistory(h *History, dir string, pause Pause) error {
 	paths, err := List(dir)
 	if err != nil {
 		return err
@@ -42,6 +48,7 @@ func ExtendHistory(h *History, dir string, until time.Time) error {
 	if err != nil {
 		return err
 	}
-	h.Files = history.JoinUntil(stored, recorder.Unstored(until.UnixNano()), until)
+	set.AdvanceTo(pause.ClockEnd)
+	h.Files = history.JoinUntil(stored, recorder.Unstored(pause.End.UnixNano()), pause.End)
 	return nil
 }

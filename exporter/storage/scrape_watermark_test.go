@@ -20,7 +20,7 @@ import (
 func watermark(n uint64) stream.Position {
 	return stream.Position{
 		Stream: strings.Repeat("S", int(n%256)), Created: time.Unix(1_700_000_000, int64(n)).UTC(), Epoch: n / 3, Applied: stream.Applied{Seq: n << 40, Count: n << 20, Time: int64(n << 30)},
-		Events: n << 10,
+		Events: n << 10, Clock: int64(n << 31),
 	}
 }
 
@@ -108,6 +108,19 @@ func TestWatermarkSurvivesCrashAndFullDisk(t *testing.T) {
 		} else {
 			require.Contains(t, []stream.Position{{}, watermark(4)}, got, "seed %d", seed)
 		}
+	}
+}
+
+// Earlier releases gave the name of a list the space that the clock now has.
+func TestWatermarkOfAVeryLongListOmitsOnlyTheClock(t *testing.T) {
+	s := open(t, t.TempDir())
+	for length, clock := range map[int]int64{432: 9, 433: 0, 440: 0} {
+		at := watermark(1)
+		at.Stream = strings.Repeat("S", length)
+		at.Clock = 9
+		require.NoError(t, s.SetWatermark(at))
+		at.Clock = clock
+		requireWatermark(t, s, at)
 	}
 }
 

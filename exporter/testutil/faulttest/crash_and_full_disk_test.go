@@ -124,11 +124,17 @@ func (b *broker) replay(cfg config.Config) []codec.Section {
 // contained KPI metrics.
 func scrapeContinuously(t *testing.T, s *proctest.Server) (end func() int) {
 	t.Helper()
+	return scrapeEvery(t, s, 10*time.Millisecond)
+}
+
+// scrapeEvery is like scrapeContinuously, but with the given interval.
+func scrapeEvery(t *testing.T, s *proctest.Server, interval time.Duration) (end func() int) {
+	t.Helper()
 	stop, withKPIs := make(chan struct{}), 0
 	scraper := &proctest.Server{Process: s.Process, Address: s.Address}
 	var scraping sync.WaitGroup
 	scraping.Go(func() {
-		last, every := map[string]float64{}, time.NewTicker(10*time.Millisecond)
+		last, every := map[string]float64{}, time.NewTicker(interval)
 		defer every.Stop()
 		for {
 			select {

@@ -69,17 +69,17 @@ func historySource(ctx context.Context, in *input.Events, storagePath string, o 
 		in.Log.Warn(skipped, "reason", "the history was recorded in another time zone")
 		return nil
 	}
-	var quietUntil time.Time
+	var pause storage.Pause
 	switch {
 	case streamErr != nil:
 	case !extent.Created.Equal(cp.Created):
 		source.Warnings = []string{"The stream has been replaced, so the newest events may be missing. See the exporter's status page."}
 	case !source.Reaches(o.Period.To):
 		// If all events of the period follow the checkpoint, a replay is better than a report without any.
-		quietUntil = endOfPause(ctx, in, cp.Position, source.Reaches(o.Period.From))
+		pause = pauseAfter(ctx, in, cp.Position, source.Reaches(o.Period.From))
 	}
-	if !quietUntil.IsZero() {
-		if err := storage.ExtendHistory(stored, dir, quietUntil); err != nil {
+	if !pause.End.IsZero() {
+		if err := storage.ExtendHistory(stored, dir, pause); err != nil {
 			in.Log.Warn("failed to read the exporter's state; its history ends with the last event", "err", err)
 		}
 		source.Files = stored.Files
@@ -114,13 +114,13 @@ func latestFindings(ctx context.Context, in *input.Events, extent stream.Extent)
 	return read.Traces, sample.Handovers(0)
 }
 
-// endOfPause returns the end of the pause that follows a checkpoint's last message, which a report must not take for missing
-// data. It returns the zero time if there is no such pause, or if the pause is over and mayBeOver is false.
-func endOfPause(ctx context.Context, in *input.Events, at stream.Position, mayBeOver bool) time.Time {
+// pauseAfter returns the pause that follows a checkpoint's last message, which a report must not take for missing
+// data. It returns the zero Pause if there is no such pause, or if the pause is over and mayBeOver is false.
+func pauseAfter(ctx context.Context, in *input.Events, at stream.Position, mayBeOver bool) storage.Pause {
 	const minPause = time.Minute // a shorter pause is not worth loading the exporter's state
 	source, disconnect, err := in.WithoutLog().Connect(ctx)
 	if err != nil {
-		return time.Time{}
+		return storage.Pause{}
 	}
 	defer disconnect()
 	now := time.Now()
@@ -128,13 +128,13 @@ func endOfPause(ctx context.Context, in *input.Events, at stream.Position, mayBe
 	lostMessages := info.First > at.Seq+1 || info.Last < at.Seq
 	switch {
 	case err != nil || lostMessages:
-		return time.Time{}
+		return storage.Pause{}
 	case next == nil:
-		return now
+		return storage.Pause{End: now, ClockEnd: info.QuietUntil(now)}
 	case mayBeOver && next.Time-at.Time > int64(minPause):
-		return time.Unix(0, next.Time-1)
+		return storage.Pause{End: time.Unix(0, next.Time-1), ClockEnd: next.Time - 1}
 	default:
-		return time.Time{}
+		return storage.Pause{}
 	}
 }
 

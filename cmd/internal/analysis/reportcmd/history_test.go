@@ -11,6 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
@@ -38,11 +39,16 @@ func storageAfterUpgrade(t *testing.T, cfg config.Config, position stream.Positi
 	countDays(1, 10)
 	recorder := history.NewRecorder(set, time.UTC)
 	countDays(11, 30)
+	return saveCheckpoint(t, cfg, position, append(set.Sections(), recorder.Section()))
+}
 
+// saveCheckpoint returns a new data directory with one checkpoint.
+func saveCheckpoint(t *testing.T, cfg config.Config, position stream.Position, sections []codec.Section) string {
+	t.Helper()
 	dir := t.TempDir()
 	store, err := storage.Open(storage.Config{Dir: cli.CheckpointDir(dir), Warn: func(err error) { t.Error(err) }})
 	require.NoError(t, err)
-	checkpoint := &engine.Checkpoint{Position: position, Fingerprint: cfg.Fingerprint(), Sections: append(set.Sections(), recorder.Section())}
+	checkpoint := &engine.Checkpoint{Position: position, Fingerprint: cfg.Fingerprint(), Sections: sections}
 	require.NoError(t, store.Save(checkpoint))
 	require.NoError(t, store.Close())
 	return dir
@@ -141,4 +147,25 @@ func TestPauseBeforeTheUnreadMessagesIsNotMissingData(t *testing.T) {
 
 	require.NotContains(t, commandtest.RunLine(t, Command, command+" --from=2026-06-26 --to=2026-07-02"), "Warning")
 	require.Contains(t, commandtest.RunLine(t, Command, command+" --from=2026-07-03 --to=2026-07-03"), "Chats,Chats,count,1,")
+}
+
+func TestHistoryClosesTheChatsThatHaveTimedOutSinceTheCheckpoint(t *testing.T) {
+	at := time.Date(2026, 6, 30, 12, 0, 0, 0, time.UTC)
+	url := "--nats.url=" + analysistest.ServeEvents(t, analysistest.TurnLines(at, "/v1 shop web a", "", "")).URL()
+	in := commandtest.NewInput(t, url)
+	extent, err := in.Extent(t.Context())
+	require.NoError(t, err)
+	set := collectors.New(in.Config.KPIs)
+	recorder := history.NewRecorder(set, time.UTC)
+	for _, day := range []time.Time{at.AddDate(0, 0, -2), at} {
+		set.Apply(day.UnixNano(), &event.Event{Kind: event.MessageUser, Bot: "only-in-history", Channel: "web", Chat: "c", User: "u"}, nil)
+	}
+	position := stream.Position{Stream: in.Stream.Stream, Subjects: in.Stream.Subjects, Created: extent.Created}
+	position.Seq = extent.Last
+	dir := saveCheckpoint(t, in.Config, position, append(set.Sections(), recorder.Section()))
+
+	csv := commandtest.RunLine(t, Command, "report --format=csv --by=bot --from=2026-06-30 --to=2026-06-30 "+url+" --storage.path="+dir)
+
+	require.Regexp(t, `,Abandoned,\w+,only-in-history,1\.0,`, csv)
+	require.Regexp(t, `,Messages of a user on one day,\w+,only-in-history,1\.0,`, csv)
 }
