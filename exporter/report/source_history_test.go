@@ -239,7 +239,7 @@ func TestReportsNameAStalledClock(t *testing.T) {
 	for name, source := range map[string]Source{"stream": events, "history": historyOf(t, events)} {
 		t.Run(name, func(t *testing.T) {
 			r := mustMake(t, source, Options{Period: periodOf(t, "today", "", start.Add(28*time.Hour))})
-			const note = "stalled from 2 November 2026, 12:00 to 5 November 2026, 10:00"
+			const note = "stored from 2 November 2026, 12:00 to 5 November 2026, 10:00 are counted at the end of that time"
 			require.Contains(t, render(t, r.HTML), note)
 			require.Contains(t, warningText(r), note)
 			require.Equal(t, "7200.0,", valueOf(t, r, "Time with a stalled clock"))

@@ -157,8 +157,9 @@ func (r *Report) stallNote() string {
 	if stalls == nil {
 		return ""
 	}
-	return "The exporter's clock is stalled " + r.describeRanges(stalls) + ", because the clock of the NATS server was ahead and has " +
-		"been set back. The events of that time are counted at its end, so the report can show a false drop or rise."
+	return "The events that were stored " + r.describeRanges(stalls) + " are counted at the end of that time, so the report can show a " +
+		"false drop or rise. Either the exporter switched to a stream that already had these events, or the clock of the NATS server " +
+		"was set back."
 }
 
 func (r *Report) forgottenUsersNote() string {

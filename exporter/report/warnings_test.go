@@ -64,8 +64,8 @@ func TestWarningRowsCountOnlyTheTimeInThePeriod(t *testing.T) {
 		"Warnings,Warning: a,count,,2026-12-14,1,\r\n"+
 		"Warnings,Warning: b;'=1,count,,2026-12-14,1,\r\n"+
 		"Warnings,Warnings about the input,count,,2026-12-14,2,\r\n", render(t, r.CSV))
-	assert.Contains(t, r.stallNote(), "stalled from 8 December 2026, 00:00 to 9 December 2026, 00:00 and "+
-		"from 20 December 2026, 12:00 to 23 December 2026, 00:00, because")
+	assert.Contains(t, r.stallNote(), "stored from 8 December 2026, 00:00 to 9 December 2026, 00:00 and "+
+		"from 20 December 2026, 12:00 to 23 December 2026, 00:00 are counted")
 }
 
 func TestGapsOfUpToTwoPercentAreIgnored(t *testing.T) {
