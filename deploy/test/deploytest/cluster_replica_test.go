@@ -49,7 +49,7 @@ func TestClusterSecondReplicaHasFullHistory(t *testing.T) {
 // waitForCheckpoint waits until the first replica has written a checkpoint that includes every counted event.
 func (i *installation) waitForCheckpoint() {
 	i.t.Helper()
-	// The sequence can exceed the number of events, because the stream also has ticks.
+	// The sequence can exceed the number of events, because receivers can publish ticks.
 	applied := proctest.Value(i.exporters("bot-exporter")[0].metrics, "bot_exporter_applied_sequence")
 	proctest.Until(i.t, "a checkpoint includes every event", func() bool {
 		backup, err := exec.Command("kubectl", "exec", "bot-exporter-0", "--namespace=bots", "--", "/usr/bin/bot-exporter", "checkpoint", "backup").Output()

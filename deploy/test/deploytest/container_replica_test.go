@@ -91,7 +91,7 @@ func TestContainerReplica(t *testing.T) {
 	paste(strings.Replace(composeCommands(t, "To add the replica"), "[instance]}", "[instance], optional_recording_rules: true}", 1))
 	paste(soon + "docker compose restart prometheus")
 	send()
-	// A tick can arrive between the two scrapes.
+	// A chat can time out between the two scrapes.
 	proctest.Until(t, "both replicas have the same KPIs", func() bool { return kpis("bot-exporter") == kpis("replica") }, nil)
 	key := regexp.MustCompile(`"key_id": *"\w+"`)
 	require.NotEmpty(t, key.FindString(get("replica", "/-/digests")))

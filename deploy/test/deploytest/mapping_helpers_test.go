@@ -81,6 +81,6 @@ func (b supportBots) checkCountedBy(args, env []string) {
 	exporter.Until("the exporter has counted the message", func() bool {
 		return exporter.Value("bot_messages_total", `bot="shop"`, `sender="user"`) == 1
 	})
-	assert.NotRegexp(b.t, `WARN.*--nats\.(tick|create-stream)`, exporter.Err.String())
+	assert.NotRegexp(b.t, `WARN.*--nats\.create-stream`, exporter.Err.String())
 	assert.Contains(b.t, proctest.Run(b.t, command("chats")), "\nshop,web,c-1,")
 }

@@ -59,7 +59,7 @@ func (m *machine) forward(address string, other *machine, there string) {
 var volatileLines = regexp.MustCompile(`(?m)^(#|bot_exporter_|go_|process_|\w+_seconds\{|\w+_oldest_|\w+_info).*\n`)
 
 // kpis waits until the exporter has read the given number of events, and returns its KPI series. The
-// sequence number would not do, because the stream also holds ticks.
+// sequence number would not do, because receivers can publish ticks.
 func (m *machine) kpis(events int) string {
 	m.t.Helper()
 	page := ""

@@ -155,12 +155,6 @@ func (in *installation) requireCountedOnce() {
 // exporter's metrics, such as the check and simulate commands. Each function is called just before
 // a fault, and starts the command if necessary. It returns the check to run after the fault.
 var commandLoops = map[string]func(*installation) (check func(*testing.T)){
-	"heartbeat writer": func(in *installation) func(*testing.T) {
-		return func(t *testing.T) {
-			now := time.Now()
-			proctest.Until(t, "a tick is stored", func() bool { return in.lastStored("bot.events.tick").After(now) }, in.exporter.String)
-		}
-	},
 	"check --nats --follow": func(in *installation) func(*testing.T) {
 		p := in.run("check", "--nats", "--follow=1h", "--explain")
 		in.publish("bot.events.first", `{"specversion":"1.0","id":"1","source":"/a","type":"bot.first"}`)
