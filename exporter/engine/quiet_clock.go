@@ -9,6 +9,8 @@ import (
 // advanceQuietClock is called after the leader has confirmed that no message follows the position. It is the only
 // way in which the state of a live engine changes outside of a batch.
 func (e *Engine) advanceQuietClock(at stream.Position, info stream.Info) {
+	e.applying.Lock()
+	defer e.applying.Unlock()
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	isCurrent := e.position.Seq == at.Seq && e.status.Phase == PhaseLive

@@ -103,7 +103,8 @@ func (r *replay) readUpTo(ctx context.Context, until int64) error {
 	if err := cmp.Or(context.Cause(ctx), err); err != nil {
 		return err
 	}
-	count.AdvanceClock(r.set, time.Unix(0, until))
+	r.set.AdvanceTo(until)
+	count.AdvanceClock(r.set, time.Unix(0, until)) // the engine may have stopped where the replay has no step
 	r.until = until
 	return nil
 }
