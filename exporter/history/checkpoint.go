@@ -52,6 +52,7 @@ func (s *saved) write(w *codec.Writer) {
 	w.Int(s.recount.Due)
 	w.Int(s.recount.InputChanged)
 	w.Int(s.recount.OtherMappingUntil)
+	w.Bool(s.recount.WasConfirmed)
 }
 
 func readSection(section collectors.RawSection) (*saved, error) {
@@ -75,6 +76,7 @@ func readSection(section collectors.RawSection) (*saved, error) {
 		s.recount.Due = r.Int()
 		s.recount.InputChanged = r.Int()
 		s.recount.OtherMappingUntil = r.Int()
+		s.recount.WasConfirmed = r.Bool()
 	}
 	if s.hasOpenDay && len(s.files) == 0 {
 		r.Fail()

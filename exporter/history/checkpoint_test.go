@@ -52,7 +52,7 @@ func TestSectionOfAnEarlierReleaseMakesARecountDue(t *testing.T) {
 	c.send(start)
 	c.send(start.Add(time.Hour))
 	current := raw(c.Section())
-	const newFields = 5 // each has one byte here
+	const newFields = 6 // each has one byte here
 	first := collectors.RawSection{Name: SectionName, Version: 1, Data: current.Data[:len(current.Data)-newFields]}
 	otherRules := collectors.RawSection{Name: SectionName, Version: current.Version, Data: slices.Clone(current.Data)}
 	otherRules.Data[len(first.Data)]--
@@ -72,7 +72,7 @@ func TestSectionOfAnEarlierReleaseMakesARecountDue(t *testing.T) {
 func TestRecountSurvivesARestartAndIsRepeatedOnce(t *testing.T) {
 	c := newCounter(collectors.Defaults())
 	c.send(start)
-	want := Recount{Changed: afterHours(0), Due: 2, InputChanged: 3, OtherMappingUntil: 4, MissedUntil: 5}
+	want := Recount{Changed: afterHours(0), Due: 2, InputChanged: 3, OtherMappingUntil: 4, MissedUntil: 5, WasConfirmed: true}
 	c.Recount = want
 	c.restart(t)
 	require.Equal(t, want, c.Recount)

@@ -7,7 +7,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Recount says what was counted with other rules or another mapping, and when it is counted again. Its fields are stream
+// Recount says what was counted with other rules or another mapping, and when it is counted again. Its times are stream
 // times in Unix nanoseconds, or 0.
 type Recount struct {
 	Changed int64 // the last change of the rules or the settings
@@ -17,6 +17,9 @@ type Recount struct {
 	InputChanged      int64
 	OtherMappingUntil int64 // the history has days up to here that were counted with another mapping
 	MissedUntil       int64 // the messages up to here were counted without a Recorder, as releases up to 0.5.0 do
+
+	// WasConfirmed says that a user has requested a recount, so the counters may include events that never took place.
+	WasConfirmed bool
 }
 
 func (r *Recount) rulesChanged(at int64) {
@@ -37,6 +40,7 @@ func (r *Recount) Finish(at int64, settings *session.Config) {
 // Confirm notes that the user has declared the mapping right for all messages, and that the recount has kept some days up to the
 // given time.
 func (r *Recount) Confirm(keptUntil int64) {
+	r.WasConfirmed = true
 	r.InputChanged = 0
 	r.OtherMappingUntil = min(r.OtherMappingUntil, keptUntil)
 }

@@ -2,10 +2,12 @@ package recount
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -17,6 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // miscounted returns an exporter that has counted the whole stream with one mapping, and now has the right one. It also returns an
@@ -242,4 +245,35 @@ func TestRestoredBackupUndoesARecount(t *testing.T) {
 	require.NoError(t, err)
 	b.serve(dir, withMapping(t, rightMapping)).stop()
 	requireSameDays(t, b.serve(t.TempDir(), withMapping(t, rightMapping)).days(), b.serve(dir, withMapping(t, rightMapping)).days())
+}
+
+func TestRecountIsRepeatedOnceWhenTheOpenChatsHaveClosed(t *testing.T) {
+	t.Parallel()
+	messages := teamMessages(7, time.Minute)
+	wrong := strings.Replace(rightMapping, "(.understood | not)", "true", 1)
+	dir := t.TempDir()
+	b := startBroker(t, before(messages, 4.55))
+	b.serve(dir, withMapping(t, wrong)).stop()
+	e := b.serve(dir, withMapping(t, rightMapping))
+	e.recount(requested)
+	require.False(t, e.Engine.Status().RecountIsDue())
+	warnings := e.Engine.Status().Recount.Warnings(dayNumber(4), dayNumber(5), time.UTC)
+	require.Len(t, warnings, 1)
+	require.Contains(t, warnings[0], "The exporter corrects their outcomes on "+dayNumber(5).Format(time.DateOnly)+" 14:01 UTC")
+	e.stop()
+
+	b = startBroker(t, messages)
+	e = b.serve(dir, withMapping(t, rightMapping))
+	fresh := b.serve(t.TempDir(), withMapping(t, rightMapping))
+	require.NotContains(t, matchingDays(fresh.days(), e.days()), 4, "an open chat has closed with its wrong fallback")
+	ctx, cancel := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	running.Go(func() { e.Run(ctx) })
+	proctest.Until(t, "the recount is repeated", func() bool { return !e.Status().Result.At.IsZero() }, func() string { return fmt.Sprint(e.Status()) })
+	cancel()
+	running.Wait()
+	requireSameDays(t, fresh.days(), e.days())
+	require.Equal(t, fresh.usualValues(), e.usualValues())
+	require.Empty(t, e.Engine.Status().Recount.Warnings(dayNumber(0), dayNumber(7), time.UTC))
+	require.Zero(t, e.Engine.Status().Recount.Due)
 }

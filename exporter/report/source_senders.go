@@ -66,6 +66,9 @@ func (r *historyReader) findSenders(skipped []history.File) {
 	covered := 0
 	if r.Counted != nil && len(skipped) > 0 && r.hidesValues(true) {
 		counted := r.Counted()
+		if r.Recount.WasConfirmed && hasFurtherSenders(counted.Senders, r.result.Senders) {
+			counted = Counted{} // only the files show whether the signal was a mistake of an earlier mapping
+		}
 		r.result.Senders.Add(counted.Senders)
 		for _, f := range skipped {
 			if counted.Since != 0 && f.From >= counted.Since {
@@ -84,6 +87,17 @@ func (r *historyReader) findSenders(skipped []history.File) {
 		}
 		r.result.Senders.Add(SendersIn(other.families))
 	}
+}
+
+func hasFurtherSenders(senders, known collectors.Senders) bool {
+	for signal, bots := range senders {
+		for bot := range bots {
+			if !known[signal][bot] {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // hidesValues reports whether a missing signal hides a failure rate above 0, such as the rate of a help desk that stopped long ago.
