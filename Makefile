@@ -379,7 +379,7 @@ bench: $(TOOLS)/nats-server $(TOOLS)/bento $(TOOLS)/prometheus ## Measure speed,
 	$(GO) test -run '^$$' -bench 'HistoryReport|Recording|Baselines' -benchtime 10x -timeout 60m ./exporter/report
 	$(GO) test -run '^$$' -bench RememberedChats -benchtime 1x ./exporter/mapping
 	$(GO) test -run '^$$' -bench BaselineSnapshot ./collectors
-	$(GO) test -run '^$$' -bench 'LargeChatLog|LastHour' -benchtime 1x -timeout 30m ./cmd/bot-exporter
+	$(GO) test -run '^$$' -bench 'LargeChatLog|LastHour|Recount' -benchtime 1x -timeout 30m ./cmd/bot-exporter
 	$(GO) test -run '^$$' -bench WhyOnLargeStream -benchtime 1x -timeout 30m ./cmd/bot-exporter
 	$(GO) test -run '^$$' -bench . -benchtime 1x -timeout 30m ./exporter/analysis/causes
 	$(GO) test -run '^$$' -bench DownloadOfADay -benchtime 3x ./cmd/internal/daemon

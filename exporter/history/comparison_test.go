@@ -1,0 +1,60 @@
+package history
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+)
+
+func seriesName(parts ...string) string { return strings.Join(parts, labelSeparator) }
+
+var (
+	botStream  = seriesName(messagesSeries, "BOT", "1")
+	deskStream = seriesName(messagesSeries, "DESK", "1")
+	questions  = seriesName(collectors.Events.Name, "message.user")
+	ratings    = seriesName(collectors.Events.Name, "csat.submitted")
+	rejections = seriesName(collectors.EventsRejected.Name, "mapping", "")
+)
+
+func TestWhichStepsHaveTheSameMessages(t *testing.T) {
+	for name, c := range map[string]struct {
+		stored, replayed     tally
+		automatic, requested bool
+	}{
+		"no messages":              {nil, nil, true, true},
+		"other events":             {tally{botStream: 5, questions: 10}, tally{botStream: 5, ratings: 1}, true, true},
+		"lost message":             {tally{botStream: 5, questions: 5}, tally{botStream: 4, questions: 5}, false, false},
+		"added stream":             {tally{botStream: 5, questions: 5}, tally{botStream: 5, deskStream: 1, questions: 6}, false, true},
+		"added stream hides loss":  {tally{botStream: 5, questions: 5}, tally{botStream: 4, deskStream: 1, questions: 5}, false, false},
+		"old, same events":         {tally{questions: 5}, tally{botStream: 5, questions: 5}, true, true},
+		"old, other rules":         {tally{questions: 5, ratings: 1}, tally{botStream: 6, questions: 5, ofUnknownChats: 1}, true, true},
+		"old, no longer ignored":   {tally{questions: 5, ignoredByMapping: 1}, tally{botStream: 6, questions: 5, ratings: 1}, true, true},
+		"old, ignored not counted": {tally{questions: 5}, tally{botStream: 6, questions: 5, ignoredByMapping: 1}, true, true},
+		"old, lost rating":         {tally{questions: 500, ratings: 1}, tally{botStream: 500, questions: 500}, false, false},
+		"old, lost everything":     {tally{questions: 5}, nil, false, false},
+		"old, more events":         {tally{questions: 5}, tally{botStream: 5, questions: 5, ratings: 5}, false, true},
+		"old, gain hides loss":     {tally{questions: 5, ratings: 1}, tally{botStream: 5, questions: 10}, false, false},
+	} {
+		assert.Equal(t, c.automatic, hasSameMessages(c.stored, c.replayed, false), "%s, automatic", name)
+		assert.Equal(t, c.requested, hasSameMessages(c.stored, c.replayed, true), "%s, requested", name)
+	}
+}
+
+func TestWhichDaysAreMisread(t *testing.T) {
+	stored := tally{questions: 1000, ratings: 20}
+	for name, c := range map[string]struct {
+		replayed tally
+		want     bool
+	}{
+		"nothing counted":        {tally{ignoredByMapping: 1020}, true},
+		"rare kind rejected":     {tally{questions: 1000, rejections: 20}, true},
+		"rare kind ignored":      {tally{questions: 1000, ignoredByMapping: 20}, false},
+		"a tenth rejected":       {tally{questions: 900, ratings: 20, rejections: 100}, false},
+		"duplicates are removed": {tally{questions: 500, ratings: 20, rejections: 10}, false},
+	} {
+		assert.Equal(t, c.want, isMisread(stored, c.replayed), name)
+	}
+}
