@@ -27,9 +27,9 @@ func (noObserver) Reset() {}
 func (e *Engine) SetObserver(o Observer) { e.observer = o }
 
 // BetweenBatches calls f while no message is being applied, so that f can read the observer's state. It passes the stream
-// time in Unix nanoseconds.
+// time of the last message in Unix nanoseconds, because a quiet stream does not show that a mistake has been corrected.
 func (e *Engine) BetweenBatches(f func(now int64)) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	f(e.set.Clock())
+	f(e.set.MessageClock())
 }
