@@ -456,7 +456,7 @@ func TestReportMatchesTheReferenceModel(t *testing.T) {
 	require.GreaterOrEqual(t, len(ends), 3)
 	days := make([]map[string]float64, len(ends))
 	for i, n := range ends[:3] {
-		days[i] = reference.ComputeMessages(messages[:n], reference.Defaults())
+		days[i] = reference.ComputeBefore(begin.AddDate(0, 0, i+1), messages[:n], reference.Defaults())
 	}
 	day := func(i int) referencePeriod {
 		return referencePeriod{before: days[i-1], after: days[i], events: events[ends[i-1]:ends[i]]}

@@ -20,6 +20,12 @@ type link struct {
 
 func newLink(t testing.TB) *link {
 	t.Helper()
+	return newLinkWith(t, io.Copy)
+}
+
+// newLinkWith returns a link that forwards the data in both directions with the given function.
+func newLinkWith(t testing.TB, forward func(to io.Writer, from io.Reader) (int64, error)) *link {
+	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	l := &link{listener: listener}
@@ -38,7 +44,7 @@ func newLink(t testing.TB) *link {
 			l.add(in, out)
 			for _, pair := range [][2]net.Conn{{in, out}, {out, in}} {
 				wg.Go(func() {
-					_, _ = io.Copy(pair[0], pair[1])
+					_, _ = forward(pair[0], pair[1])
 					_ = in.Close()
 					_ = out.Close()
 				})
