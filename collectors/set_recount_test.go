@@ -111,6 +111,20 @@ func TestRecountDoesNotUndoAReset(t *testing.T) {
 	require.InDelta(t, 0.4, rate, 0.005)
 }
 
+func TestRecountDoesNotUndoAResetBeforeTheNextObservation(t *testing.T) {
+	r, again := newBaselineRun(Defaults()), newBaselineRun(Defaults())
+	for _, run := range []*baselineRun{r, again} {
+		run.fallbackDays(3, 1)
+		run.chat(100, 6*time.Minute, chatsWithSignals["fallback"]...)
+	}
+	_, err := r.set.Relearn(BaselineFilter{Bot: "b"})
+	require.NoError(t, err)
+	r.replayer = r.restarted(t)
+	r.set.AdoptBaselines(Replay{Set: again.set})
+	observations, _ := r.fallbackRateSince(5)
+	require.Zero(t, observations)
+}
+
 func TestOnlyARequestResetsASubjectThatTheReplayLacks(t *testing.T) {
 	for isRequested, want := range map[bool]float64{false: 3 * 240, true: 0} {
 		r := newBaselineRun(Defaults())

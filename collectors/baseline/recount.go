@@ -36,7 +36,11 @@ func (s *Subject) RemembersLonger(other *Subject) bool {
 // If the user has reset the subject, the earlier hours stay forgotten, and so do the incidents that they would reveal.
 func (s *Subject) Adopt(other *Subject) {
 	wasReset := s.wasReset
-	if first := s.profile.firstHour(); wasReset && other.profile.firstHour() < first {
+	first := s.profile.firstHour()
+	if s.profile.isEmpty() {
+		first = s.profile.hour // not before the reset
+	}
+	if wasReset && other.profile.firstHour() <= first {
 		s.adoptHoursAfter(other, first)
 		return
 	}

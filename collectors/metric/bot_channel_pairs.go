@@ -43,6 +43,12 @@ func NewPairs(maxBots, maxChannels int) *Pairs {
 	}
 }
 
+// Double makes room for as many bots and channels again.
+func (p *Pairs) Double() {
+	p.bots.max *= 2
+	p.channels.max *= 2
+}
+
 // Len returns the number of (bot, channel) pairs.
 func (p *Pairs) Len() int { return len(p.list) }
 

@@ -54,6 +54,9 @@ func NewLabelLimit(name string, max int, labels ...Label) *LabelLimit {
 	}
 }
 
+// Double makes room for as many values again.
+func (l *LabelLimit) Double() { l.max *= 2 }
+
 // Name returns the name under which the limit is saved in checkpoints.
 func (l *LabelLimit) Name() string { return l.name }
 

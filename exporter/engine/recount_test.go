@@ -123,3 +123,28 @@ func TestChangesInAnOldCheckpointAreDatedByTheNextKnownMessage(t *testing.T) {
 		require.Equal(t, want, have, change)
 	}
 }
+
+func TestRecountLooksUpTheTimeOfAnOldChange(t *testing.T) {
+	t.Parallel()
+	all := simulatedMessages(5000)
+	store := &memoryStore{}
+	historyAfter(t, all[:1100], store, store.storedDays)
+	changed := testConfig()
+	changed.KPIs.IncludeTest = true
+	for _, count := range []int{1100, len(all)} {
+		r := run(t, changed, newBroker(all[:count]), store)
+		r.waitLive(uint64(count))
+		require.NoError(t, r.close())
+	}
+	cp := store.newest()
+	cp.Raw = cp.Raw[:len(cp.Raw)-1] // without the history, which has the time of the change
+
+	r := run(t, changed, newBroker(all), store)
+	r.waitLive(uint64(len(all)))
+	require.Greater(t, r.Status().Recount.InputChanged, all[1100].Time)
+	recount, err := r.BeginRecount()
+	require.NoError(t, err)
+	recount.DateChanges(func(seq uint64) *stream.Message { return &all[seq-1] })
+	require.Equal(t, all[1100].Time, recount.Status.Recount.InputChanged)
+	require.Equal(t, all[1100].Time, r.Status().Recount.InputChanged)
+}

@@ -30,7 +30,9 @@ func TestCheckpointKeepsWhatTheHistoryLacks(t *testing.T) {
 }
 
 func TestInvalidSectionIsRefused(t *testing.T) {
-	section := func(s saved) collectors.RawSection { return raw(codec.Section{Version: sectionVersion, Write: s.write}) }
+	section := func(s saved) collectors.RawSection {
+		return raw(codec.Section{Version: sectionVersion, Write: s.write})
+	}
 	newer := section(saved{})
 	newer.Version = 3
 	for name, s := range map[string]collectors.RawSection{

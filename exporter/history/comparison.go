@@ -1,43 +1,61 @@
 package history
 
 import (
+	"math"
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
-// comparison says where the messages of a replay differ from the messages of the stored days.
+// comparison says where a replay differs from the stored days.
 type comparison struct {
+	*Correction
 	stored, replayed stepTallies
-	doubts           []Range
-	lateStart        int64 // the start of the replay if it lacks earlier messages, or 0
+	doubts           []doubt
+
+	// A corrected mapping has changed who the users are, or which of them asked for a human agent. The stored numbers are then
+	// worse than those of a replay that lacks earlier visits.
+	correctsUsers, correctsHandovers bool
 }
 
-// compare finds the times in which the replay lacks messages, or in which that cannot be ruled out.
+// doubt is a time in which the replay lacks messages, or in which that cannot be ruled out.
+type doubt struct {
+	Range
+	reason Reason
+}
+
+// firstReason returns the reason of the first doubt that overlaps r, or "".
+func firstReason(doubts []doubt, r Range) Reason {
+	for _, d := range doubts {
+		if d.Overlaps(r) {
+			return d.reason
+		}
+	}
+	return ""
+}
+
 func (c *Correction) compare(stored []File) *comparison {
-	result := &comparison{}
+	result := &comparison{Correction: c}
 	checked := Range{max(c.From, c.MissedUntil), c.To}
 	result.stored = result.read(stored, checked)
 	result.replayed = result.read(c.Days, checked)
-	if c.IsLate {
-		result.lateStart = c.From
-	}
-	first := stepOf(checked.From + 1)
-	if c.IsLate || c.MissedUntil != 0 { // only one side has all of that step
-		first = stepOf(checked.From) + 1
-	}
-	last := stepOf(c.To)
-	for step := first; step <= last; step++ {
-		allowsMore := c.IsRequested || step == last // the engine may have stopped between two messages of the same time
-		if !hasSameMessages(result.stored[step], result.replayed[step], allowsMore) {
-			result.doubts = append(result.doubts, Range{step.Start(), (step + 1).Start()})
-		}
-	}
+	result.compareMessages(checked)
+	storedSum, replayedSum := tally{}, tally{}
 	for _, f := range c.Days {
-		lacksOpenChats := f.From < result.lateStart+int64(c.Settings.LongestTimeout()) // so it rejects events that inherit
-		if !lacksOpenChats && isMisread(result.stored.during(f.Range), result.replayed.during(f.Range)) {
-			result.doubts = append(result.doubts, f.Range)
+		stored := result.stored.during(f.Range)
+		replayed := result.replayed.during(f.Range)
+		lacksOpenChats := c.Before != "" && f.From < c.From+int64(c.Settings.LongestTimeout()) // so it rejects events that inherit
+		if !lacksOpenChats && firstReason(result.doubts, f.Range) == "" && isMisread(stored, replayed) {
+			result.doubts = append(result.doubts, doubt{f.Range, misread})
 		}
+		if !result.lacksMessagesWithin(f.Range, WarmUp(c.Settings)) {
+			storedSum.add(stored)
+			replayedSum.add(replayed)
+		}
+	}
+	if c.CorrectsMapping && !c.KeepsUsers {
+		result.correctsUsers = differsClearly(storedSum, replayedSum, activeUsers)
+		result.correctsHandovers = differsClearly(storedSum, replayedSum, handoverUsers)
 	}
 	return result
 }
@@ -63,7 +81,24 @@ func (c *comparison) read(files []File, r Range) stepTallies {
 // doubtGap includes the end of the file before the gap, whose last step is incomplete.
 func (c *comparison) doubtGap(from, to int64) {
 	if from < to {
-		c.doubts = append(c.doubts, Range{from - 1, to})
+		c.doubts = append(c.doubts, doubt{Range{from - 1, to}, otherMessages})
+	}
+}
+
+// compareMessages doubts each step in r whose messages differ.
+func (c *comparison) compareMessages(r Range) {
+	first := stepOf(r.From + 1)
+	if c.Before != "" || c.MissedUntil != 0 { // only one side has all of that step
+		first = stepOf(r.From) + 1
+	}
+	last := stepOf(r.To)
+	allowsMore := c.IsRequested
+	for step := last; step >= first; step-- {
+		mayBeCut := step == last // the engine may have stopped between two messages of the same time
+		if !hasSameMessages(c.stored[step], c.replayed[step], allowsMore || mayBeCut) {
+			c.doubts = append(c.doubts, doubt{Range{step.Start(), (step + 1).Start()}, otherMessages})
+			allowsMore = false // further messages of earlier steps may have been counted here, as the backlog of a stream is
+		}
 	}
 }
 
@@ -84,16 +119,32 @@ func hasSameMessages(stored, replayed tally, allowsMore bool) bool {
 	return allowsMore && hasMore && !stored.exceeds(replayed, collectors.Events.Name)
 }
 
-// isMisread reports whether the mapping cannot read the messages of a day, such as because their format has changed since.
+// isMisread reports whether the mapping cannot read the messages of a day, such as because their format has changed since. That
+// is the case if new rejections explain why a kind of event, or a bot and channel, has lost over 1%.
 func isMisread(stored, replayed tally) bool {
-	events := collectors.Events.Name
-	if stored.sum(events) > 0 && replayed.sum(events) == 0 {
+	if stored.sum(collectors.Events.Name) > 0 && replayed.sum(collectors.Events.Name) == 0 {
 		return true
 	}
+	counted := []string{collectors.Events.Name, collectors.Messages.Name}
 	rejected := replayed.sum(collectors.EventsRejected.Name) - stored.sum(collectors.EventsRejected.Name)
 	for series, n := range stored {
 		lost := n - replayed[series]
-		if metricOf(series) == events && lost > n/10 && 2*rejected >= lost {
+		if slices.Contains(counted, metricOf(series)) && lost > n/100 && 2*rejected >= lost {
+			return true
+		}
+	}
+	return false
+}
+
+// differsClearly reports whether any series of a metric differs by more than erased users and logins can explain.
+func differsClearly(a, b tally, metric string) bool {
+	const minShare, minCount = 0.05, 3
+	all := tally{}
+	all.add(a)
+	all.add(b)
+	for series := range all {
+		difference := math.Abs(float64(a[series] - b[series]))
+		if metricOf(series) == metric && difference >= max(minShare*float64(a[series]), minCount) {
 			return true
 		}
 	}
@@ -103,13 +154,39 @@ func isMisread(stored, replayed tally) bool {
 // lacksMessagesWithin reports whether the replay may lack messages in r, or in the given time before it.
 func (c *comparison) lacksMessagesWithin(r Range, before int64) bool {
 	r.From -= before
-	return r.From < c.lateStart || slices.ContainsFunc(c.doubts, r.Overlaps)
+	return c.Before != "" && r.From < c.From || firstReason(c.doubts, r) != ""
 }
 
-// lostEventsOfUnknownChats reports whether the replay has dropped events in r that it could not assign to their chats.
-func (c *comparison) lostEventsOfUnknownChats(r Range) bool {
-	stored := c.stored.during(r)
-	replayed := c.replayed.during(r)
+// objection returns the reason why a day of the replay could be worse than the stored days, or "".
+func (c *comparison) objection(day Range) Reason {
+	if reason := firstReason(c.doubts, day); reason != "" {
+		return reason
+	}
+	stored := c.stored.during(day)
+	replayed := c.replayed.during(day)
+	mayBeCut := func(open Range) bool { return c.lacksMessagesWithin(open, int64(c.Settings.LongestTimeout())) }
+	mayLackChats := c.lacksMessagesWithin(day, int64(c.Settings.OriginRetention()))
+	overflow := stored.sum(collectors.LabelOverflow.Name)
+	switch {
+	case c.lacksMessagesWithin(day, WarmUp(c.Settings)),
+		c.Chats.hasCutChats(day, mayBeCut),
+		mayLackChats && c.lostLateEvents(stored, replayed):
+		return lacksChats
+	case !c.CorrectsMapping && replayed.sum(collectors.LabelOverflow.Name) > overflow+overflow/10:
+		return otherLabels
+	}
+	return ""
+}
+
+// lostLateEvents reports whether the replay has counted events without the chats or the earlier ratings that they refer to.
+func (c *comparison) lostLateEvents(stored, replayed tally) bool {
 	dropped := func(t tally) int64 { return t[ofUnknownChats] + t.sum(collectors.EventsRejected.Name) }
-	return dropped(replayed) > dropped(stored) && stored.exceeds(replayed, collectors.Events.Name)
+	if dropped(replayed) > dropped(stored) && stored.exceeds(replayed, collectors.Events.Name) {
+		return true
+	}
+	metrics := []string{collectors.FeedbackChanges.Name, collectors.CSATChanges.Name}
+	if !c.CorrectsMapping { // a mapping also decides on segments and outcomes
+		metrics = append(metrics, collectors.SegmentCSATVotes.Name, badRatings)
+	}
+	return slices.ContainsFunc(metrics, func(metric string) bool { return replayed.sum(metric) < stored.sum(metric) })
 }

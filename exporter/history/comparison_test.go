@@ -52,9 +52,22 @@ func TestWhichDaysAreMisread(t *testing.T) {
 		"nothing counted":        {tally{ignoredByMapping: 1020}, true},
 		"rare kind rejected":     {tally{questions: 1000, rejections: 20}, true},
 		"rare kind ignored":      {tally{questions: 1000, ignoredByMapping: 20}, false},
-		"a tenth rejected":       {tally{questions: 900, ratings: 20, rejections: 100}, false},
+		"a hundredth rejected":   {tally{questions: 990, ratings: 20, rejections: 10}, false},
 		"duplicates are removed": {tally{questions: 500, ratings: 20, rejections: 10}, false},
 	} {
 		assert.Equal(t, c.want, isMisread(stored, c.replayed), name)
 	}
+}
+
+func TestBacklogThatWasCountedLaterIsNotAddedToItsOwnDay(t *testing.T) {
+	c := comparison{
+		Correction: &Correction{IsRequested: true},
+		stored:     stepTallies{1: {botStream: 5}, 3: {botStream: 5, deskStream: 2}, 5: {botStream: 5}},
+		replayed:   stepTallies{1: {botStream: 5, deskStream: 2, questions: 7}, 3: {botStream: 5}, 5: {botStream: 6}},
+	}
+	c.compareMessages(Range{0, Step(9).Start()})
+	assert.Equal(t, []doubt{
+		{Range{Step(3).Start(), Step(4).Start()}, otherMessages},
+		{Range{Step(1).Start(), Step(2).Start()}, otherMessages},
+	}, c.doubts)
 }

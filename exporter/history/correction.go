@@ -3,7 +3,6 @@ package history
 import (
 	"slices"
 
-	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
@@ -16,84 +15,128 @@ func (d *Day) isRecounted() bool { return slices.Contains(d.Series, recountedSer
 type Correction struct {
 	Range
 	Days        []File
+	Chats       ClosedChats
 	Settings    *session.Config
-	MissedUntil int64 // see Recount
-	IsLate      bool  // the stored days know of messages before the Range
-	KeepsUsers  bool  // the replay has not remembered its users long enough
-	IsRequested bool  // a user has asked for the recount, so it may read more subjects and streams than the stored days have
+	Before      Reason // why the Range lacks earlier messages that the stored days know of; empty if it lacks none
+	MissedUntil int64  // see Recount
+	KeepsUsers  bool   // the replay has not remembered its users long enough to correct their numbers
+	IsRequested bool   // a user has asked for the recount, so it may read more subjects and streams than the stored days have
+	// CorrectsMapping says that the user has declared the mapping of the stored days wrong.
+	CorrectsMapping bool
 }
+
+// Reason says why days are not replaced. It completes a sentence about them.
+type Reason string
+
+// Reasons for keeping days.
+const (
+	Expired    Reason = "the stream no longer has their messages"
+	OtherInput Reason = "the mapping or the events settings have changed since"
+
+	otherMessages Reason = "the stream does not have the same messages that were counted"
+	misread       Reason = "the mapping now rejects some of their messages, or ignores all"
+	lacksChats    Reason = "their chats and ratings depend on earlier messages that could not be recounted"
+	otherZone     Reason = "they were recorded in another time zone"
+	otherLabels   Reason = "their label values no longer fit into the limits"
+)
 
 // Plan is the effect of a Correction.
 type Plan struct {
 	Change
-	Replaced  int   // the number of days that are replaced
+	Replaced  int // the number of days that are replaced
+	Kept      []KeptRun
 	KeptUntil int64 // the end of the last stored day that stays as it is, or 0
 	// DoubtUntil is the end of the last time in which the replay does not match the stored days, or 0. Nothing may be learned
 	// from a replay that includes it.
 	DoubtUntil int64
 }
 
-// WarmUp returns how long the counts of a replay suffer from the lack of earlier chats.
+// KeptRun is a run of days that stay as they are.
+type KeptRun struct {
+	First, Last session.Date
+	Reason      Reason
+}
+
+// WarmUp returns how long the counts of any replay suffer from the lack of earlier chats.
 func WarmUp(settings *session.Config) int64 {
 	return int64(max(settings.RecontactWindow, settings.LongestTimeout()))
 }
 
-// Plan decides which stored days to replace. It keeps a day unless the replay has seen the same messages on that day and during
-// the WarmUp before it.
+// Plan decides which stored days to replace.
 func (c *Correction) Plan(all []File) Plan {
 	stored := slices.DeleteFunc(Select(all), func(f File) bool { return f.From >= c.To })
 	comparison := c.compare(stored)
 	var plan Plan
-	var added, replaced []File
+	var added []File
+	var refused []doubt
 	for _, f := range c.Days {
 		if f.From < c.MissedUntil {
 			added = append(added, f)
 			continue
 		}
-		day, ok := c.correct(f, stored, comparison)
-		if ok {
-			added = append(added, day)
-			replaced = append(replaced, day)
+		day, reason := comparison.correct(f, stored)
+		if reason != "" {
+			refused = append(refused, doubt{f.Range, reason})
+			continue
 		}
+		added = append(added, day)
+		plan.Replaced++
 	}
 	for _, f := range stored {
-		if f.From >= c.MissedUntil && !Covers(replaced, f.Range) {
-			plan.KeptUntil = f.To
+		if !Covers(added, f.Range) {
+			plan.keep(f.Label, c.reasonFor(f.Range, refused))
 		}
 	}
-	for _, doubt := range comparison.doubts {
-		plan.DoubtUntil = max(plan.DoubtUntil, doubt.To)
+	for _, d := range comparison.doubts {
+		plan.DoubtUntil = max(plan.DoubtUntil, d.To)
 	}
-	plan.Replaced = len(replaced)
 	plan.Change = mergeOneByOne(all, added)
 	return plan
 }
 
-// correct returns the day that replaces the stored days of its time. It reports false if they must stay.
-func (c *Correction) correct(f File, stored []File, comparison *comparison) (File, bool) {
-	if comparison.lacksMessagesWithin(f.Range, WarmUp(c.Settings)) {
-		return f, false
+// reasonFor says why a stored file stays, given the days of the replay that were refused.
+func (c *Correction) reasonFor(stored Range, refused []doubt) Reason {
+	if stored.From < c.From && c.Before != "" {
+		return c.Before
 	}
-	// An event can still name a chat that began before the WarmUp.
-	mayLackChats := comparison.lacksMessagesWithin(f.Range, int64(c.Settings.OriginRetention()))
-	if mayLackChats && comparison.lostEventsOfUnknownChats(f.Range) {
-		return f, false
+	if reason := firstReason(refused, stored); reason != "" {
+		return reason
+	}
+	return otherMessages
+}
+
+func (p *Plan) keep(l Label, reason Reason) {
+	p.KeptUntil = l.To
+	if last := len(p.Kept) - 1; last >= 0 && p.Kept[last].Reason == reason && l.Date <= p.Kept[last].Last+1 {
+		p.Kept[last].Last = l.Date
+		return
+	}
+	p.Kept = append(p.Kept, KeptRun{l.Date, l.Date, reason})
+}
+
+// correct returns the day that replaces the stored days of its time, or else the reason why they stay.
+func (c *comparison) correct(f File, stored []File) (File, Reason) {
+	if reason := c.objection(f.Range); reason != "" {
+		return f, reason
 	}
 	rivals, _ := readParts(overlapping(stored, f.Range))
 	day, err := new(Decoder).Decode(f, true)
 	if err != nil || len(rivals) == 0 {
-		return f, false
+		return f, otherMessages
 	}
-	day.KnownSince = rivals[0].day.KnownSince
 	day.Series = append(day.Series, recountedSeries)
-	if c.KeepsUsers || comparison.lacksMessagesWithin(f.Range, f.From) {
-		isOtherDay := func(p part) bool { return p.source.Date != f.Date || p.From < f.From || p.To > f.To }
-		if slices.ContainsFunc(rivals, isOtherDay) { // such as after a change of the time zone
-			return f, false
-		}
-		day.takeUsers(rivals)
+	lacksVisits := c.KeepsUsers || c.lacksMessagesWithin(f.Range, f.From)
+	switch {
+	case !lacksVisits:
+		day.KnownSince = rivals[0].day.KnownSince
+	case c.correctsUsers:
+		day.UsersSince = rivals[0].day.UsersSince // its KnownSince tells reports that earlier visits are missing
+	case slices.ContainsFunc(rivals, func(p part) bool { return p.source.Date != f.Date || p.From < f.From || p.To > f.To }):
+		return f, otherZone
+	default:
+		day.takeUsers(rivals, !c.correctsHandovers)
 	}
-	return InMemory(f.Label, day.encode()), true
+	return InMemory(f.Label, day.encode()), ""
 }
 
 func overlapping(files []File, r Range) []File {
@@ -114,41 +157,4 @@ func mergeOneByOne(stored, added []File) (total Change) {
 		}
 	}
 	return total
-}
-
-// takeUsers replaces the numbers of users with the stored numbers, because they depend on visits that the replay has not seen.
-func (d *Day) takeUsers(stored []part) {
-	metrics := append(slices.Clip(levelMetrics()), collectors.UsersNew, collectors.UserReturns)
-	isOfUsers := d.seriesOf(metrics)
-	d.Changes = slices.DeleteFunc(d.Changes, func(p Point) bool {
-		series, _ := p.Series()
-		return isOfUsers[series]
-	})
-	d.Visits = nil
-	for _, s := range stored {
-		cancelLevels(d, stepOf(s.From+1)) // each file starts from 0
-		d.addSeries(s.day, s.day.seriesOf(metrics))
-		for _, p := range s.day.Visits {
-			group, age, pause := p.splitGroupCell()
-			d.Visits = append(d.Visits, Point{groupCell(len(d.Groups)+group, age, pause), p.Step, p.N})
-		}
-		d.Groups = append(d.Groups, s.day.Groups...)
-		d.UsersSince = s.day.UsersSince
-	}
-}
-
-// addSeries adds the selected series of another day, with their changes.
-func (d *Day) addSeries(other *Day, isSelected []bool) {
-	indexes := make([]int, len(other.Series))
-	for i, name := range other.Series {
-		if isSelected[i] {
-			indexes[i] = len(d.Series)
-			d.Series = append(d.Series, name)
-		}
-	}
-	for _, p := range other.Changes {
-		if series, field := p.Series(); isSelected[series] {
-			d.Changes = append(d.Changes, Point{seriesCell(indexes[series], field), p.Step, p.N})
-		}
-	}
 }

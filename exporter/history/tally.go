@@ -5,15 +5,29 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// tally holds the increases of the series that account for every message, keyed like Day.Series.
+// tally holds the increases by which two counts of the same time are compared, keyed like Day.Series.
 type tally map[string]int64
 
 // outcomes lists the metrics that have one increase for each event, whether it was counted or not.
 var outcomes = []string{
 	collectors.Events.Name, collectors.EventsRejected.Name, collectors.EventsDuplicate.Name, collectors.EventsIgnored.Name,
 }
+
+// compared lists the metrics of a tally.
+var compared = append([]string{
+	messagesSeries, collectors.Messages.Name, collectors.LabelOverflow.Name,
+	collectors.FeedbackChanges.Name, collectors.CSATChanges.Name, collectors.SegmentCSATVotes.Name,
+}, outcomes...)
+
+// The names under which a tally has the visits and the badly rated chats.
+const (
+	activeUsers   = "active_users"
+	handoverUsers = "handover_users"
+	badRatings    = "bad_ratings"
+)
 
 // Series of a tally.
 var (
@@ -24,6 +38,12 @@ var (
 func metricOf(series string) string {
 	name, _, _ := strings.Cut(series, labelSeparator)
 	return name
+}
+
+func (t tally) add(other tally) {
+	for series, n := range other {
+		t[series] += n
+	}
 }
 
 // sum adds up all series of the metrics.
@@ -63,30 +83,38 @@ func (d *Day) tallies() stepTallies {
 func (s stepTallies) add(d *Day) {
 	isSelected := make([]bool, len(d.Series))
 	for i, series := range d.Series {
-		name := metricOf(series)
-		isSelected[i] = name == messagesSeries || slices.Contains(outcomes, name)
+		isSelected[i] = slices.Contains(compared, metricOf(series))
 	}
 	for _, p := range d.Changes {
-		series, _ := p.Series()
-		if !isSelected[series] {
-			continue
+		if series, _ := p.Series(); isSelected[series] {
+			s.addPoint(d.Series[series], p)
 		}
-		if s[p.Step] == nil {
-			s[p.Step] = tally{}
-		}
-		s[p.Step][d.Series[series]] += p.N
 	}
+	cohorts := map[session.Cohort]string{session.CohortActive: activeUsers, session.CohortRequestedHandover: handoverUsers}
+	for _, p := range d.Visits {
+		group, _, _ := p.splitGroupCell()
+		if g := d.Groups[group]; cohorts[g.Cohort] != "" {
+			s.addPoint(strings.Join([]string{cohorts[g.Cohort], g.Bot, g.Channel}, labelSeparator), p)
+		}
+	}
+	for _, p := range d.BadRatings {
+		s.addPoint(badRatings, p)
+	}
+}
+
+func (s stepTallies) addPoint(series string, p Point) {
+	if s[p.Step] == nil {
+		s[p.Step] = tally{}
+	}
+	s[p.Step][series] += p.N
 }
 
 // during adds up the steps that r touches.
 func (s stepTallies) during(r Range) tally {
 	sum := tally{}
 	for step, t := range s {
-		if !r.touches(step) {
-			continue
-		}
-		for series, n := range t {
-			sum[series] += n
+		if r.touches(step) {
+			sum.add(t)
 		}
 	}
 	return sum

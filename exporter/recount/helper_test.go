@@ -20,6 +20,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
@@ -259,6 +260,14 @@ func daysFrom(first, last int) (numbers []int) {
 		numbers = append(numbers, n)
 	}
 	return numbers
+}
+
+func keptDays(result Result) (numbers []int) {
+	first := session.DateOf(firstDay)
+	for _, run := range result.Kept {
+		numbers = append(numbers, daysFrom(int(run.First-first), int(run.Last-first))...)
+	}
+	return slices.Compact(numbers)
 }
 
 // values returns the series of the metrics that the function selects.

@@ -7,6 +7,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // job is one attempt at a recount.
@@ -16,6 +17,7 @@ type job struct {
 	keepsUsers  bool // the stored numbers of users stay, so the replay need not remember its users for long
 
 	recount *engine.Recount
+	before  history.Reason // see history.Correction
 }
 
 func (j *job) run(ctx context.Context) (result Result, err error) {
@@ -51,11 +53,10 @@ func (j *job) run(ctx context.Context) (result Result, err error) {
 	if err != nil {
 		return Result{}, err
 	}
-	result = Result{At: time.Now(), ReplacedDays: plan.Replaced, KeptBaselines: learned.ComparableFrom > j.until()}
-	if plan.KeptUntil != 0 {
-		result.KeptUntil = time.Unix(0, plan.KeptUntil)
-		j.Log.Info("the recount has kept some days, because the stream lacks their messages or earlier chats, or the mapping "+
-			"may not suit them", "until", result.KeptUntil.UTC())
+	result = Result{At: time.Now(), ReplacedDays: plan.Replaced, Kept: plan.Kept}
+	result.KeptBaselines = learned.ComparableFrom > j.until() && j.before != history.OtherInput
+	for _, days := range plan.Kept {
+		j.Log.Info("the recount has kept some days", "first", days.First.String(), "last", days.Last.String(), "reason", string(days.Reason))
 	}
 	j.Ended()
 	j.Log.Info("recounted the stream", "replaced_days", plan.Replaced, "changed_baselines", changed,
@@ -66,10 +67,14 @@ func (j *job) run(ctx context.Context) (result Result, err error) {
 // until returns the stream time up to which the history is recounted.
 func (j *job) until() int64 { return j.recount.Status.Clock.UnixNano() }
 
+// correctsMapping reports whether the user has declared the mapping of some days wrong.
+func (j *job) correctsMapping() bool {
+	return j.isRequested && j.recount.Status.Recount.OtherMappingUntil != 0
+}
+
 // planDays replays the stream, and compares its days with the stored days.
 func (j *job) planDays(ctx context.Context) (*replay, history.Plan, error) {
-	status := &j.recount.Status
-	extent, err := j.Input().Extent(ctx)
+	extent, err := j.inspectStream(ctx)
 	if err != nil {
 		return nil, history.Plan{}, err
 	}
@@ -77,24 +82,52 @@ func (j *job) planDays(ctx context.Context) (*replay, history.Plan, error) {
 	if err != nil {
 		return nil, history.Plan{}, err
 	}
-	from := max(status.FirstMessageTime, extent.From.UnixNano())
-	if extent.Messages == 0 {
-		from = j.until() + 1
-	}
-	if !j.isRequested {
-		from = max(from, status.Recount.InputChanged+1)
-	}
-	isLate := from > status.FirstMessageTime || len(stored) > 0 && history.Select(stored)[0].From+1 < from
-	r := j.newReplay(from, isLate)
-	r.recordDays(j.until(), isLate || extent.First > 1)
+	from := j.chooseStart(extent, stored)
+	r := j.newReplay(from, j.before != "")
+	r.recordDays(j.until(), r.isLate || extent.First > 1)
 	if err := r.readUpTo(ctx, j.until()); err != nil {
 		return nil, history.Plan{}, err
 	}
 	correction := history.Correction{
-		Range: history.Range{From: from - 1, To: j.until()}, Days: r.takeDays(), Settings: &r.input.Config.KPIs.Session,
-		MissedUntil: status.Recount.MissedUntil, IsLate: isLate, KeepsUsers: j.keepsUsers, IsRequested: j.isRequested,
+		Range: history.Range{From: from - 1, To: j.until()}, Settings: &r.input.Config.KPIs.Session, Before: j.before,
+		MissedUntil: j.recount.Status.Recount.MissedUntil, KeepsUsers: j.keepsUsers,
+		IsRequested: j.isRequested, CorrectsMapping: j.correctsMapping(),
 	}
+	correction.Days, correction.Chats = r.endRecording()
 	return r, correction.Plan(stored), nil
+}
+
+// inspectStream returns the extent of the stream. It also looks up when the input last changed, which the checkpoints of release
+// 0.12.0 know only roughly.
+func (j *job) inspectStream(ctx context.Context) (stream.Extent, error) {
+	source, disconnect, err := j.Input().Connect(ctx)
+	if err != nil {
+		return stream.Extent{}, err
+	}
+	defer disconnect()
+	j.recount.DateChanges(func(seq uint64) *stream.Message {
+		m, _, _ := source.Peek(ctx, stream.Position{Applied: stream.Applied{Seq: seq - 1}}) // after a failure, the rough time stays
+		return m
+	})
+	return source.Extent(ctx)
+}
+
+// chooseStart returns the time at which the replay starts, and sets j.before.
+func (j *job) chooseStart(extent stream.Extent, stored []history.File) (from int64) {
+	status := &j.recount.Status
+	from = max(status.FirstMessageTime, extent.From.UnixNano())
+	if extent.Messages == 0 {
+		from = j.until() + 1
+	}
+	hasOlderDays := len(stored) > 0 && history.Select(stored)[0].From+1 < from
+	if from > status.FirstMessageTime || hasOlderDays {
+		j.before = history.Expired
+	}
+	if changed := status.Recount.InputChanged; !j.isRequested && changed > from {
+		j.before = history.OtherInput
+		return changed + 1
+	}
+	return from
 }
 
 // comparableFrom returns collectors.Replay.ComparableFrom. After a user's request, a short stream is better than wrong values.

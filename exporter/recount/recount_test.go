@@ -94,8 +94,9 @@ func TestRecountCorrectsOnlyTheDaysThatTheStreamStillHas(t *testing.T) {
 			require.Equal(t, c.corrected, matchingDays(fresh.days(), e.days()))
 			require.Equal(t, kept, matchingDays(stored, e.days()))
 			require.Equal(t, len(c.corrected), result.ReplacedDays)
-			require.WithinDuration(t, dayNumber(float64(kept[len(kept)-1]+1)), result.KeptUntil, time.Hour)
-			require.Equal(t, result.KeptUntil.UnixNano(), e.Engine.Status().Recount.OtherMappingUntil)
+			require.Equal(t, kept, keptDays(result))
+			warnedUntil := time.Unix(0, e.Engine.Status().Recount.OtherMappingUntil)
+			require.WithinDuration(t, dayNumber(float64(kept[len(kept)-1]+1)), warnedUntil, time.Hour)
 		})
 	}
 }

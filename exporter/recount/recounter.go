@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/util/throttle"
@@ -49,7 +50,7 @@ type Status struct {
 type Result struct {
 	At           time.Time
 	ReplacedDays int
-	KeptUntil    time.Time // the end of the last day that was not replaced, or the zero time
+	Kept         []history.KeptRun
 	// KeptBaselines says that the stream reaches back too little to check the usual values.
 	KeptBaselines bool
 }

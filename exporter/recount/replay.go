@@ -36,19 +36,27 @@ type replay struct {
 func (j *job) newReplay(from int64, isLate bool) *replay {
 	r := &replay{recounter: j.Recounter, input: j.Input(), from: from, until: from - 1, isLate: isLate}
 	cfg := r.input.Config.KPIs
-	addsDays := j.recount.Status.Recount.MissedUntil != 0
-	if (isLate || j.keepsUsers) && !addsDays {
+	if j.forgetsUsers(isLate) {
 		forgetUsersEarly(&cfg.Session)
 	}
-	if j.isRequested && !isLate { // a wrong mapping may have filled the limits with its label values
+	if !isLate {
 		r.set = collectors.New(cfg)
-	} else {
-		r.set = j.recount.EmptyCopy(cfg)
+		return r
 	}
-	if isLate {
-		r.set.StartsLate(from)
+	r.set = j.recount.EmptyCopy(cfg)
+	r.set.StartsLate(from)
+	if j.correctsMapping() {
+		r.set.DoubleLimits()
 	}
 	return r
+}
+
+// forgetsUsers reports whether the days of a replay take their numbers of users from the stored days anyway.
+func (j *job) forgetsUsers(isLate bool) bool {
+	if j.recount.Status.Recount.MissedUntil != 0 { // some days are not stored
+		return false
+	}
+	return j.keepsUsers || isLate && !j.correctsMapping()
 }
 
 // forgetUsersEarly saves memory by remembering the users only as long as their later chats depend on them.
@@ -68,13 +76,14 @@ func (r *replay) recordDays(until int64, lacksOldMessages bool) {
 	r.fill = history.NewFill(r.set, r.input.Config.KPIs, until, knownSince)
 }
 
-// takeDays returns the recorded days, and ends the recording.
-func (r *replay) takeDays() []history.File {
+// endRecording returns what has been recorded.
+func (r *replay) endRecording() ([]history.File, history.ClosedChats) {
 	r.fill.Finish()
 	days := append(r.days, r.fill.Take()...)
+	chats := r.fill.Chats
 	r.fill = nil
 	r.days = nil
-	return days
+	return days, chats
 }
 
 // readUpTo applies the further messages up to a stream time, and moves the clock there.

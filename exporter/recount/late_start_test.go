@@ -1,0 +1,171 @@
+package recount
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+)
+
+// script collects messages that are events in the form that a mapping yields.
+type script []embedded.Message
+
+// add appends an event of a chat on WhatsApp.
+func (s *script) add(n float64, chat, kind, fields string) {
+	data := fmt.Appendf(nil, `{"type":%q,"bot":"shop","channel":"whatsapp","chat":%q,"user":%[2]q%s}`, kind, chat, fields)
+	*s = append(*s, embedded.Message{Subject: "team.bot", Stored: dayNumber(n), Data: data})
+}
+
+// dailyChats returns a script with a short chat at noon of each day.
+func dailyChats(days int) (s script) {
+	for n := range days {
+		s.add(float64(n)+0.5, fmt.Sprint("short-", n), "message.user", "")
+		s.add(float64(n)+0.51, fmt.Sprint("short-", n), "chat.ended", "")
+	}
+	return s
+}
+
+func (s script) sorted() []embedded.Message {
+	return slices.SortedStableFunc(slices.Values(s), func(a, b embedded.Message) int { return a.Stored.Compare(b.Stored) })
+}
+
+func TestDayThatDependsOnExpiredMessagesIsKept(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		extend func(*script)
+		kept   []int
+	}{
+		"nothing": {func(*script) {}, daysFrom(0, 5)},
+		"long chat": {func(s *script) {
+			s.add(1.1, "long", "message.user", `,"topic":"refund"`)
+			s.add(1.2, "long", "handover.requested", "")
+			for n := 1.6; n < 9; n += 0.5 {
+				s.add(n, "long", "message.user", "")
+			}
+		}, append(daysFrom(0, 5), 9)},
+		"changed rating": {func(s *script) {
+			s.add(1.505, "short-1", "csat.submitted", `,"score":5`)
+			s.add(7.2, "short-1", "csat.submitted", `,"score":1`)
+		}, append(daysFrom(0, 5), 7)},
+		"late rating of a segment": {func(s *script) {
+			s.add(1.505, "short-1", "message.bot", `,"segment":"gold"`)
+			s.add(7.2, "short-1", "csat.submitted", `,"score":5`)
+		}, append(daysFrom(0, 5), 7)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := dailyChats(12)
+			c.extend(&s)
+			b := startBroker(t, s.sorted())
+			e := b.serve(t.TempDir(), withMapping(t, "."))
+			days := e.days()
+			b.purge("", 2)
+			for _, kind := range []bool{automatic, requested} {
+				result := e.recount(kind)
+				requireSameDays(t, days, e.days())
+				require.Equal(t, c.kept, keptDays(result))
+			}
+		})
+	}
+}
+
+func TestDayWithRetiredLabelValuesIsKept(t *testing.T) {
+	t.Parallel()
+	s := dailyChats(50)
+	s.add(8.505, "short-8", "message.user", `,"topic":"summer sale"`)
+	s.add(45.505, "short-45", "message.user", `,"topic":"winter sale"`)
+	cfg := withMapping(t, ".")
+	cfg.KPIs.MaxTopics = 1
+	b := startBroker(t, s.sorted())
+	e := b.serve(t.TempDir(), cfg)
+	days := e.days()
+	require.Empty(t, e.recount(automatic).Kept)
+	b.purge("", 2)
+	result := e.recount(automatic)
+	requireSameDays(t, days, e.days())
+	require.Equal(t, append(daysFrom(0, 5), 8), keptDays(result))
+}
+
+func TestSmallBotWhoseOldMessagesAreRejectedKeepsItsDays(t *testing.T) {
+	t.Parallel()
+	s := dailyChats(2)
+	for i := range 400 {
+		s.add(float64(i)/200+0.001, fmt.Sprint(i), "message.user", "")
+	}
+	s.add(0.7, "rare", "message.user", `,"old":true`)
+	small := `if .old then del(.old) | .bot = "hr" end`
+	b := startBroker(t, s.sorted())
+	dir := t.TempDir()
+	b.serve(dir, withMapping(t, small)).stop()
+	e := b.serve(dir, withMapping(t, `if .old then error("unknown format") end`))
+	days := e.days()
+	result := e.recount(requested)
+	requireSameDays(t, days, e.days())
+	require.Contains(t, result.Kept[0].Reason, "the mapping now rejects")
+}
+
+// without removes the numbers that begin with any of the prefixes.
+func without(days map[int]dayCounts, prefixes ...string) map[int]dayCounts {
+	for _, counts := range days {
+		for key := range counts {
+			if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(key, prefix) }) {
+				delete(counts, key)
+			}
+		}
+	}
+	return days
+}
+
+func TestWrongLabelValuesDoNotBlockTheirCorrection(t *testing.T) {
+	t.Parallel()
+	right := rightMapping + ` | if .type == "message.user" then .topic = "refund" end`
+	b := startBroker(t, teamMessages(8, time.Minute))
+	dir := t.TempDir()
+	b.serve(dir, withMapping(t, strings.Replace(right, `"refund"`, ".chat", 1))).stop()
+	e := b.serve(dir, withMapping(t, right))
+	fresh := b.serve(t.TempDir(), withMapping(t, right))
+	b.purge("", 1.5)
+	e.recount(requested)
+	require.Equal(t, daysFrom(5, 7), matchingDays(fresh.days(), e.days()))
+}
+
+func TestUsersThatTheMappingMiscountedAreCorrectedFromAShortStream(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		wrong, cohort string
+		isExact       bool // whether the other numbers of users stay exact
+	}{
+		"no handovers": {rightMapping + ` | select(.type | startswith("handover") | not)`, "visit{ shop", true},
+		"wrong bot":    {strings.Replace(rightMapping, `"shop"`, `"shpo"`, 1), "visit{active shop", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := startBroker(t, teamMessages(8, time.Minute))
+			e, fresh := miscounted(t, b, c.wrong)
+			b.purge("", 1.5)
+			e.recount(requested)
+			visits := func(e *exporter) (n float64) {
+				for key, users := range e.days()[6] {
+					if strings.HasPrefix(key, c.cohort) {
+						n += users
+					}
+				}
+				return n
+			}
+			require.Positive(t, visits(e))
+			require.Equal(t, visits(fresh), visits(e))
+			others := func(e *exporter) map[int]dayCounts { return without(e.days(), c.cohort, "level bot_handover") }
+			require.Equal(t, c.isExact, slices.Contains(matchingDays(others(fresh), others(e)), 6))
+
+			files, err := e.Store.History()
+			require.NoError(t, err)
+			day, err := new(history.Decoder).Decode(files[6], false)
+			require.NoError(t, err)
+			require.Equal(t, c.isExact, day.KnownSince == 0, "reports must know if earlier visits are missing")
+		})
+	}
+}
