@@ -36,7 +36,7 @@ func firstReason(doubts []doubt, r Range) Reason {
 
 func (c *Correction) compare(stored []File) *comparison {
 	result := &comparison{Correction: c}
-	checked := Range{max(c.From, c.MissedUntil), c.To}
+	checked := Range{max(c.From, c.Recount.MissedUntil), c.To}
 	result.stored = result.read(stored, checked)
 	result.replayed = result.read(c.Days, checked)
 	result.compareMessages(checked)
@@ -44,20 +44,29 @@ func (c *Correction) compare(stored []File) *comparison {
 	for _, f := range c.Days {
 		stored := result.stored.during(f.Range)
 		replayed := result.replayed.during(f.Range)
-		lacksOpenChats := c.Before != "" && f.From < c.From+int64(c.Settings.LongestTimeout()) // so it rejects events that inherit
-		if !lacksOpenChats && firstReason(result.doubts, f.Range) == "" && isMisread(stored, replayed) {
+		if firstReason(result.doubts, f.Range) == "" && !result.expectsRejections(f.Range) && isMisread(stored, replayed) {
 			result.doubts = append(result.doubts, doubt{f.Range, misread})
 		}
-		if !result.lacksMessagesWithin(f.Range, WarmUp(c.Settings)) {
+		if !result.lacksMessagesWithin(f.Range, warmUp(c.Settings)) {
 			storedSum.add(stored)
 			replayedSum.add(replayed)
 		}
 	}
-	if c.CorrectsMapping && !c.KeepsUsers {
+	if c.correctsMapping() && !c.KeepsUsers {
 		result.correctsUsers = differsClearly(storedSum, replayedSum, activeUsers)
 		result.correctsHandovers = differsClearly(storedSum, replayedSum, handoverUsers)
 	}
 	return result
+}
+
+// expectsRejections reports whether rejections on a day are likely to be events whose chats the replay lacks, and so say nothing
+// about the mapping.
+func (c *comparison) expectsRejections(day Range) bool {
+	reach := c.Settings.OriginRetention()
+	if day.From < c.Recount.OtherMappingUntil {
+		reach = c.Settings.LongestTimeout()
+	}
+	return c.Before != "" && day.From < c.From+int64(reach)
 }
 
 // read returns the tallies of the files in r. The time that no intact file covers is in doubt.
@@ -88,7 +97,7 @@ func (c *comparison) doubtGap(from, to int64) {
 // compareMessages doubts each step in r whose messages differ.
 func (c *comparison) compareMessages(r Range) {
 	first := stepOf(r.From + 1)
-	if c.Before != "" || c.MissedUntil != 0 { // only one side has all of that step
+	if c.Before != "" || c.Recount.MissedUntil != 0 { // only one side has all of that step
 		first = stepOf(r.From) + 1
 	}
 	last := stepOf(r.To)
@@ -168,24 +177,29 @@ func (c *comparison) objection(day Range) Reason {
 	mayLackChats := c.lacksMessagesWithin(day, int64(c.Settings.OriginRetention()))
 	overflow := stored.sum(collectors.LabelOverflow.Name)
 	switch {
-	case c.lacksMessagesWithin(day, WarmUp(c.Settings)),
+	case c.lacksMessagesWithin(day, warmUp(c.Settings)),
 		c.Chats.hasCutChats(day, mayBeCut),
-		mayLackChats && c.lostLateEvents(stored, replayed):
+		mayLackChats && (c.droppedEvents(day) || c.lostRatings(stored, replayed)):
 		return lacksChats
-	case !c.CorrectsMapping && replayed.sum(collectors.LabelOverflow.Name) > overflow+overflow/10:
+	case !c.correctsMapping() && replayed.sum(collectors.LabelOverflow.Name) > overflow+overflow/10:
 		return otherLabels
 	}
 	return ""
 }
 
-// lostLateEvents reports whether the replay has counted events without the chats or the earlier ratings that they refer to.
-func (c *comparison) lostLateEvents(stored, replayed tally) bool {
+// droppedEvents reports whether the replay has dropped events of chats that it does not know, and that may close on a day.
+func (c *comparison) droppedEvents(day Range) bool {
+	day.From -= int64(c.Settings.LongestTimeout())
+	stored := c.stored.during(day)
+	replayed := c.replayed.during(day)
 	dropped := func(t tally) int64 { return t[ofUnknownChats] + t.sum(collectors.EventsRejected.Name) }
-	if dropped(replayed) > dropped(stored) && stored.exceeds(replayed, collectors.Events.Name) {
-		return true
-	}
+	return dropped(replayed) > dropped(stored) && stored.exceeds(replayed, collectors.Events.Name)
+}
+
+// lostRatings reports whether the replay has counted ratings without the chats or the earlier ratings that they refer to.
+func (c *comparison) lostRatings(stored, replayed tally) bool {
 	metrics := []string{collectors.FeedbackChanges.Name, collectors.CSATChanges.Name}
-	if !c.CorrectsMapping { // a mapping also decides on segments and outcomes
+	if !c.correctsMapping() { // a mapping also decides on segments and outcomes
 		metrics = append(metrics, collectors.SegmentCSATVotes.Name, badRatings)
 	}
 	return slices.ContainsFunc(metrics, func(metric string) bool { return replayed.sum(metric) < stored.sum(metric) })

@@ -18,26 +18,27 @@ type Correction struct {
 	Chats       ClosedChats
 	Settings    *session.Config
 	Before      Reason // why the Range lacks earlier messages that the stored days know of; empty if it lacks none
-	MissedUntil int64  // see Recount
-	KeepsUsers  bool   // the replay has not remembered its users long enough to correct their numbers
-	IsRequested bool   // a user has asked for the recount, so it may read more subjects and streams than the stored days have
-	// CorrectsMapping says that the user has declared the mapping of the stored days wrong.
-	CorrectsMapping bool
+	Recount     Recount
+	KeepsUsers  bool // the replay has not remembered its users long enough to correct their numbers
+	IsRequested bool // a user has asked for the recount, so it may read more subjects and streams than the stored days have
 }
 
-// Reason says why days are not replaced. It completes a sentence about them.
+// correctsMapping reports whether the user has declared the mapping of some stored days wrong.
+func (c *Correction) correctsMapping() bool { return c.IsRequested && c.Recount.OtherMappingUntil != 0 }
+
+// Reason says why days are not replaced.
 type Reason string
 
 // Reasons for keeping days.
 const (
-	Expired    Reason = "the stream no longer has their messages"
-	OtherInput Reason = "the mapping or the events settings have changed since"
+	Expired    Reason = "the messages are no longer in the stream"
+	OtherInput Reason = "the mapping or an events setting has changed since"
 
 	otherMessages Reason = "the stream does not have the same messages that were counted"
-	misread       Reason = "the mapping now rejects some of their messages, or ignores all"
-	lacksChats    Reason = "their chats and ratings depend on earlier messages that could not be recounted"
-	otherZone     Reason = "they were recorded in another time zone"
-	otherLabels   Reason = "their label values no longer fit into the limits"
+	misread       Reason = "the mapping now rejects some of the messages, or ignores all"
+	lacksChats    Reason = "some chats or ratings depend on earlier messages that could not be recounted"
+	otherZone     Reason = "the time zone has changed since"
+	otherLabels   Reason = "some label values no longer fit into the limits"
 )
 
 // Plan is the effect of a Correction.
@@ -49,6 +50,8 @@ type Plan struct {
 	// DoubtUntil is the end of the last time in which the replay does not match the stored days, or 0. Nothing may be learned
 	// from a replay that includes it.
 	DoubtUntil int64
+	// RefusedUntil is the end of the last day that was refused because the replay lacks messages or chats, or 0.
+	RefusedUntil int64
 }
 
 // KeptRun is a run of days that stay as they are.
@@ -57,8 +60,8 @@ type KeptRun struct {
 	Reason      Reason
 }
 
-// WarmUp returns how long the counts of any replay suffer from the lack of earlier chats.
-func WarmUp(settings *session.Config) int64 {
+// warmUp returns how long the counts of any replay suffer from the lack of earlier chats.
+func warmUp(settings *session.Config) int64 {
 	return int64(max(settings.RecontactWindow, settings.LongestTimeout()))
 }
 
@@ -70,13 +73,16 @@ func (c *Correction) Plan(all []File) Plan {
 	var added []File
 	var refused []doubt
 	for _, f := range c.Days {
-		if f.From < c.MissedUntil {
+		if f.From < c.Recount.MissedUntil {
 			added = append(added, f)
 			continue
 		}
 		day, reason := comparison.correct(f, stored)
 		if reason != "" {
 			refused = append(refused, doubt{f.Range, reason})
+			if reason != otherZone && reason != otherLabels {
+				plan.RefusedUntil = f.To
+			}
 			continue
 		}
 		added = append(added, day)

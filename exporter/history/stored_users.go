@@ -2,20 +2,30 @@ package history
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
+var userGauges = sync.OnceValue(func() (list []collectors.UserGauge) {
+	for _, m := range collectors.Catalog() {
+		list = append(list, m.UserGauges...)
+	}
+	return list
+})
+
 // takeUsers replaces the numbers of users with the stored numbers, because they depend on visits that the replay has not seen. The
 // users who asked for a human agent are included only if withHandovers is true.
 func (d *Day) takeUsers(stored []part, withHandovers bool) {
-	metrics := slices.Concat(levelMetrics(), []*metric.Def{collectors.UsersNew, collectors.UserReturns})
-	if !withHandovers {
-		metrics = slices.DeleteFunc(metrics, func(def *metric.Def) bool { return def == collectors.HandoverUsers })
+	isTaken := func(c session.Cohort) bool { return withHandovers || c != session.CohortRequestedHandover }
+	metrics := []*metric.Def{collectors.UsersNew, collectors.UserReturns}
+	for _, gauge := range userGauges() {
+		if slices.ContainsFunc(gauge.Cohorts, isTaken) {
+			metrics = append(metrics, gauge.Metric)
+		}
 	}
-	isTaken := func(g Group) bool { return withHandovers || g.Cohort != session.CohortRequestedHandover }
 	isOfUsers := d.seriesOf(metrics)
 	d.Changes = slices.DeleteFunc(d.Changes, func(p Point) bool {
 		series, _ := p.Series()
@@ -23,14 +33,14 @@ func (d *Day) takeUsers(stored []part, withHandovers bool) {
 	})
 	d.Visits = slices.DeleteFunc(d.Visits, func(p Point) bool {
 		group, _, _ := p.splitGroupCell()
-		return isTaken(d.Groups[group])
+		return isTaken(d.Groups[group].Cohort)
 	})
 	users := Day{}
 	for _, s := range stored {
 		cancelLevels(&users, stepOf(s.From+1)) // each file starts from 0
 		users.addSeries(s.day, s.day.seriesOf(metrics))
 		for _, p := range s.day.Visits {
-			if group, age, pause := p.splitGroupCell(); isTaken(s.day.Groups[group]) {
+			if group, age, pause := p.splitGroupCell(); isTaken(s.day.Groups[group].Cohort) {
 				d.Visits = append(d.Visits, Point{groupCell(len(d.Groups)+group, age, pause), p.Step, p.N})
 			}
 		}

@@ -16,8 +16,10 @@ type job struct {
 	isRequested bool
 	keepsUsers  bool // the stored numbers of users stay, so the replay need not remember its users for long
 
-	recount *engine.Recount
-	before  history.Reason // see history.Correction
+	recount    *engine.Recount
+	stored     []history.File
+	before     history.Reason // see history.Correction
+	hasExpired bool           // the stream has lost its oldest messages
 }
 
 func (j *job) run(ctx context.Context) (result Result, err error) {
@@ -26,18 +28,23 @@ func (j *job) run(ctx context.Context) (result Result, err error) {
 	if err != nil {
 		return Result{}, err
 	}
-	replay, plan, err := j.planDays(ctx)
+	from, err := j.chooseStart(ctx)
 	if err != nil {
 		return Result{}, err
 	}
+	replay, plan, err := j.replayFrom(ctx, from, j.before)
+	if err != nil {
+		return Result{}, err
+	}
+	latest := plan
 	if plan.DoubtUntil != 0 { // the usual values must not learn from incomplete days
-		replay = j.newReplay(plan.DoubtUntil, true)
-		if err := replay.readUpTo(ctx, j.until()); err != nil {
+		replay, latest, err = j.replayFrom(ctx, plan.DoubtUntil+1, history.Expired)
+		if err != nil {
 			return Result{}, err
 		}
 	}
 	learned := collectors.Replay{Set: replay.set, Changed: j.recount.Status.Recount.Changed, IsRequested: j.isRequested}
-	learned.ComparableFrom = j.comparableFrom(replay)
+	learned.ComparableFrom = j.comparableFrom(replay, latest)
 	changed, err := j.recount.Finish(engine.RecountEnd{
 		Replay:   learned,
 		Plan:     plan,
@@ -54,7 +61,7 @@ func (j *job) run(ctx context.Context) (result Result, err error) {
 		return Result{}, err
 	}
 	result = Result{At: time.Now(), ReplacedDays: plan.Replaced, Kept: plan.Kept}
-	result.KeptBaselines = learned.ComparableFrom > j.until() && j.before != history.OtherInput
+	result.KeptBaselines = learned.ComparableFrom >= j.until() && j.before != history.OtherInput
 	for _, days := range plan.Kept {
 		j.Log.Info("the recount has kept some days", "first", days.First.String(), "last", days.Last.String(), "reason", string(days.Reason))
 	}
@@ -72,29 +79,19 @@ func (j *job) correctsMapping() bool {
 	return j.isRequested && j.recount.Status.Recount.OtherMappingUntil != 0
 }
 
-// planDays replays the stream, and compares its days with the stored days.
-func (j *job) planDays(ctx context.Context) (*replay, history.Plan, error) {
-	extent, err := j.inspectStream(ctx)
-	if err != nil {
-		return nil, history.Plan{}, err
-	}
-	stored, err := j.Store.History()
-	if err != nil {
-		return nil, history.Plan{}, err
-	}
-	from := j.chooseStart(extent, stored)
-	r := j.newReplay(from, j.before != "")
-	r.recordDays(j.until(), r.isLate || extent.First > 1)
+// replayFrom replays the stream from a time on, and compares its days with the stored days.
+func (j *job) replayFrom(ctx context.Context, from int64, before history.Reason) (*replay, history.Plan, error) {
+	r := j.newReplay(from, before != "")
+	r.recordDays(j.until(), r.isLate || j.hasExpired)
 	if err := r.readUpTo(ctx, j.until()); err != nil {
 		return nil, history.Plan{}, err
 	}
 	correction := history.Correction{
-		Range: history.Range{From: from - 1, To: j.until()}, Settings: &r.input.Config.KPIs.Session, Before: j.before,
-		MissedUntil: j.recount.Status.Recount.MissedUntil, KeepsUsers: j.keepsUsers,
-		IsRequested: j.isRequested, CorrectsMapping: j.correctsMapping(),
+		Range: history.Range{From: from - 1, To: j.until()}, Settings: &r.input.Config.KPIs.Session, Before: before,
+		Recount: j.recount.Status.Recount, KeepsUsers: j.keepsUsers, IsRequested: j.isRequested,
 	}
 	correction.Days, correction.Chats = r.endRecording()
-	return r, correction.Plan(stored), nil
+	return r, correction.Plan(j.stored), nil
 }
 
 // inspectStream returns the extent of the stream. It also looks up when the input last changed, which the checkpoints of release
@@ -112,32 +109,40 @@ func (j *job) inspectStream(ctx context.Context) (stream.Extent, error) {
 	return source.Extent(ctx)
 }
 
-// chooseStart returns the time at which the replay starts, and sets j.before.
-func (j *job) chooseStart(extent stream.Extent, stored []history.File) (from int64) {
+// chooseStart returns the time at which the replay starts, and notes what precedes it.
+func (j *job) chooseStart(ctx context.Context) (from int64, err error) {
+	extent, err := j.inspectStream(ctx)
+	if err != nil {
+		return 0, err
+	}
+	j.hasExpired = extent.First > 1
+	j.stored, err = j.Store.History()
+	if err != nil {
+		return 0, err
+	}
 	status := &j.recount.Status
 	from = max(status.FirstMessageTime, extent.From.UnixNano())
 	if extent.Messages == 0 {
 		from = j.until() + 1
 	}
-	hasOlderDays := len(stored) > 0 && history.Select(stored)[0].From+1 < from
+	hasOlderDays := len(j.stored) > 0 && history.Select(j.stored)[0].From+1 < from
 	if from > status.FirstMessageTime || hasOlderDays {
 		j.before = history.Expired
 	}
 	if changed := status.Recount.InputChanged; !j.isRequested && changed > from {
 		j.before = history.OtherInput
-		return changed + 1
+		return changed + 1, nil
 	}
-	return from
+	return from, nil
 }
 
-// comparableFrom returns collectors.Replay.ComparableFrom. After a user's request, a short stream is better than wrong values.
-func (j *job) comparableFrom(r *replay) int64 {
-	settings := &r.input.Config.KPIs.Session
+// comparableFrom returns collectors.Replay.ComparableFrom.
+func (j *job) comparableFrom(r *replay, plan history.Plan) int64 {
 	switch {
 	case !r.isLate:
 		return 0
-	case j.isRequested:
-		return r.from + int64(settings.LongestTimeout())
+	case j.correctsMapping() && plan.Replaced == 0 && plan.DoubtUntil == 0: // a short stream is better than a wrong mapping
+		return r.from + int64(r.input.Config.KPIs.Session.LongestTimeout())
 	}
-	return r.from + history.WarmUp(settings)
+	return max(r.from, plan.RefusedUntil)
 }

@@ -74,6 +74,26 @@ func TestDayThatDependsOnExpiredMessagesIsKept(t *testing.T) {
 	}
 }
 
+func TestEventsOfExpiredChatsAreNoFaultOfTheMapping(t *testing.T) {
+	t.Parallel()
+	s := dailyChats(14)
+	for chat := range 20 {
+		s.add(1.1, fmt.Sprint("long-", chat), "message.user", "")
+		for n := 1.6; n < 7; n += 0.5 {
+			s.add(n, fmt.Sprint("long-", chat), "message.user", `,"inherits":true`)
+		}
+	}
+	b := startBroker(t, s.sorted())
+	e := b.serve(t.TempDir(), withMapping(t, `if .inherits then {type, chat} end`))
+	days := e.days()
+	usual := e.usualValues()
+	b.purge("", 2)
+	result := e.recount(automatic)
+	requireSameDays(t, days, e.days())
+	require.Equal(t, daysFrom(0, 7), keptDays(result))
+	require.Equal(t, usual, e.usualValues())
+}
+
 func TestDayWithRetiredLabelValuesIsKept(t *testing.T) {
 	t.Parallel()
 	s := dailyChats(50)

@@ -81,7 +81,7 @@ func TestRecountCorrectsOnlyTheDaysThatTheStreamStillHas(t *testing.T) {
 		"one message":       {time.Minute, func(b *broker) { b.deleteOne(4.5) }, slices.Concat(daysFrom(0, 3), daysFrom(8, 13))},
 		"newest message":    {time.Minute, func(b *broker) { b.deleteOne(13.9) }, daysFrom(0, 12)},
 		"all messages":      {time.Minute, func(b *broker) { b.purge("", 14) }, nil},
-		"chats of a survey": {6 * day, func(b *broker) { b.purge("", 2.5) }, daysFrom(9, 13)},
+		"chats of a survey": {6 * day, func(b *broker) { b.purge("", 2.5) }, daysFrom(10, 13)},
 	}) {
 		t.Run(name, func(t *testing.T) {
 			b := startBroker(t, teamMessages(14, c.surveyDelay))
