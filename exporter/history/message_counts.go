@@ -43,7 +43,8 @@ func (c *messageCounts) add(name string, m *stream.Message) {
 
 // moveTo adds the counts to a step of the day, and starts again from 0.
 func (c *messageCounts) moveTo(day *Day, step Step) {
-	for _, s := range *c {
+	for i := range *c {
+		s := &(*c)[i]
 		for group, n := range s.byGroup {
 			if n > 0 {
 				day.addChange(strings.Join([]string{messagesSeries, s.name, strconv.Itoa(group)}, labelSeparator), whole, step, n)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -79,7 +80,7 @@ func (r *replay) recordDays(until int64, lacksOldMessages bool) {
 // endRecording returns what has been recorded.
 func (r *replay) endRecording() ([]history.File, history.ClosedChats) {
 	r.fill.Finish()
-	days := append(r.days, r.fill.Take()...)
+	days := slices.Concat(r.days, r.fill.Take())
 	chats := r.fill.Chats
 	r.fill = nil
 	r.days = nil

@@ -28,7 +28,8 @@ func (rec *Recording) checkOtherTargets(ctx context.Context, db *dataDir, target
 		return err
 	}
 	var conflict error
-	for _, fam := range rec.families {
+	for i := range rec.families {
+		fam := &rec.families[i]
 		hidesTargetLabel := len(TargetLabelsOf(fam.Def, target)) < len(target)
 		if !slices.Contains(trafficCounters, fam.Def) || hidesTargetLabel {
 			continue
