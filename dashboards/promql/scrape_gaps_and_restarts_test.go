@@ -163,3 +163,21 @@ func requireResultBetween(t *testing.T, text string, def *metric.Def, series []s
 	require.GreaterOrEqual(t, result[0].F, float64(least))
 	require.LessOrEqual(t, result[0].F, float64(most))
 }
+
+func TestReportHasTheDailyMessagesOfItsOwnDay(t *testing.T) {
+	const day = 24 * time.Hour
+	text, err := Rules().Report(collectors.MessagesPerUserPerDay, day, "1d")
+	require.NoError(t, err)
+	for name, minutesLate := range map[string]int{"backfilled": 0, "scraped": 3} {
+		// Ten users sent two messages each on the first day, and three on the second.
+		var history promtest.History
+		steps := fmt.Sprintf("0x%d %%dx1439 %%dx1439", 1439+minutesLate)
+		history.Load(t, time.Minute, collectors.UserMessages.Name+"_sum "+fmt.Sprintf(steps, 20, 50))
+		history.Load(t, time.Minute, collectors.UserMessages.Name+"_count "+fmt.Sprintf(steps, 10, 20))
+		for days, want := range map[time.Duration]float64{1: 2, 2: 3} {
+			result := history.At(t, text, time.Unix(0, 0).Add(days*day))
+			require.Len(t, result, 1, name)
+			require.InDelta(t, want, result[0].F, 1e-9, name)
+		}
+	}
+}
