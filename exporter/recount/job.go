@@ -46,13 +46,13 @@ func (j *job) run(ctx context.Context) (result Result, err error) {
 	learned := collectors.Replay{Set: replay.set, Changed: j.recount.Status.Recount.Changed, IsRequested: j.isRequested}
 	learned.ComparableFrom = j.comparableFrom(replay, latest)
 	changed, err := j.recount.Finish(engine.RecountEnd{
-		Replay:   learned,
-		Plan:     plan,
-		CatchUp:  func(clock int64) error { return replay.readUpTo(ctx, clock) },
-		SaveDays: func() error { return j.Store.ChangeHistory(plan.Change) },
+		Replay:    learned,
+		KeptUntil: plan.KeptUntil,
+		CatchUp:   func(clock int64) error { return replay.readUpTo(ctx, clock) },
+		SaveDays:  func() error { return j.Store.ChangeHistory(plan.Change) },
 	})
 	if err == nil {
-		err = j.Store.SaveLastRecount(replay.until)
+		err = j.Store.SaveLastRecount(j.until())
 	}
 	if err == nil && j.isRequested {
 		err = j.Store.RemoveRecountRequest()
@@ -60,12 +60,12 @@ func (j *job) run(ctx context.Context) (result Result, err error) {
 	if err != nil {
 		return Result{}, err
 	}
+	j.Ended()
 	result = Result{At: time.Now(), ReplacedDays: plan.Replaced, Kept: plan.Kept}
 	result.KeptBaselines = learned.ComparableFrom >= j.until() && j.before != history.OtherInput
 	for _, days := range plan.Kept {
 		j.Log.Info("the recount has kept some days", "first", days.First.String(), "last", days.Last.String(), "reason", string(days.Reason))
 	}
-	j.Ended()
 	j.Log.Info("recounted the stream", "replaced_days", plan.Replaced, "changed_baselines", changed,
 		"took", time.Since(start).Round(time.Millisecond))
 	return result, nil

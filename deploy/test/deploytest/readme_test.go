@@ -230,7 +230,7 @@ grep '"title": "Bot overview"' ."$(sed -n 's/^ *path: //p' etc/grafana/provision
 	assert.Equal(t, 1, strings.Count(problems[1], "<p>"), "the README must explain every problem: %s", problems[1])
 }
 
-func TestREADMECountsOwnJSON(t *testing.T) {
+func TestREADMECountsOwnJSONAgainAfterACorrection(t *testing.T) {
 	t.Parallel()
 	script := readerClone(t) + readerServers(t) + `for stream in ASSISTANT DESK SURVEY; do nats stream add $stream --subjects=$stream --defaults; done
 publish() { nats pub --jetstream $1 '{"session": 1, '"$2"'}'; }
@@ -241,7 +241,11 @@ publish DESK '"event": "solved"'
 publish SURVEY '"stars": null'
 publish ASSISTANT '"event": "turn", "answer": {}'
 `
-	out := pasted(t, script+readREADMEBlocks(t).countOwnJSON+awaitUserMessage+printStatusPage)
+	trial := readREADMEBlocks(t).countOwnJSON
+	mistaken := strings.Replace(trial, `{type: "handover.requested"}`, "empty", 1)
+	require.NotEqual(t, trial, mistaken)
+	script += mistaken + awaitUserMessage + pressCtrlC
+	out := pasted(t, script+trial+awaitUserMessage+printStatusPage)
 	assert.Contains(t, withoutTags(out), "Events counted 6 ")
 	assert.NotContains(t, out, `id="problems"`)
 }
