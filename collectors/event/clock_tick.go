@@ -1,8 +1,7 @@
 package event
 
-// TickHeader marks a message with an empty payload as a tick. The exporter takes its time from
-// message timestamps. Ticks keep that time advancing while no events arrive, so that idle chats
-// still time out and days still end.
+// TickHeader marks a message with an empty payload as a tick. Receivers publish ticks for their headers, and releases up to 0.12.0
+// published them to advance the exporter's clock.
 const TickHeader = "Bot-Tick"
 
 func isTick(header map[string][]string, payload []byte) bool {

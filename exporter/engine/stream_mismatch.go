@@ -67,7 +67,7 @@ func (e *Engine) reconcile(ctx context.Context, m *stream.Mismatch) error {
 //
 // It returns an unrelatedStreamError if the messages differ, or if the newest messages are missing.
 // In the second case the restore may still be in progress, so the messages must not be treated as
-// lost. Only ticks may be missing, because a running exporter keeps publishing them after a backup.
+// lost. Only ticks may be missing, because a receiver or an earlier release keeps publishing them after a backup.
 func (e *Engine) adoptRestoredStream(ctx context.Context, m *stream.Mismatch) error {
 	e.mu.Lock()
 	at := e.position

@@ -17,7 +17,7 @@ type Correction struct {
 	Days        []File
 	Chats       ClosedChats
 	Settings    *session.Config
-	Before      Reason // why the Range lacks earlier messages that the stored days know of; empty if it lacks none
+	Before      Reason // why the replay starts after the first counted message; empty if it does not
 	Recount     Recount
 	KeepsUsers  bool // the replay has not remembered its users long enough to correct their numbers
 	IsRequested bool // a user has asked for the recount, so it may read more subjects and streams than the stored days have

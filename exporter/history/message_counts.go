@@ -11,7 +11,7 @@ import (
 )
 
 // messagesSeries is the name under which a Day has the numbers of stream messages, by stream and by group of subjects. No mapping,
-// rule or setting changes them, so they show whether the stream still has what was counted. Releases up to 0.12.0 do not record them.
+// rule or setting changes them, so they show whether the stream still has the counted messages. Releases up to 0.12.0 do not record them.
 const messagesSeries = "stream_messages"
 
 // subjectGroups keeps the messages of a newly added subject from hiding the loss of another subject.

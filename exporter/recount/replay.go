@@ -77,7 +77,7 @@ func (r *replay) recordDays(until int64, lacksOldMessages bool) {
 	r.fill = history.NewFill(r.set, r.input.Config.KPIs, until, knownSince)
 }
 
-// endRecording returns what has been recorded.
+// endRecording returns the recorded days and chats.
 func (r *replay) endRecording() ([]history.File, history.ClosedChats) {
 	r.fill.Finish()
 	days := slices.Concat(r.days, r.fill.Take())
