@@ -71,11 +71,29 @@ func TestOnlyARequestLetsAShortReplayCloseAnIncident(t *testing.T) {
 		r.fallbackDays(10, 1)
 		r.fallbackDays(3, 8)
 		require.True(t, r.fallbackSubject().HasOpenIncident())
-		again, replay := lateReplay(10)
-		again.fallbackDays(3, 6)
+		again, replay := lateReplay(6)
+		again.fallbackDays(7, 1)
 		replay.IsRequested = isRequested
 		r.set.AdoptBaselines(replay)
 		require.Equal(t, !isRequested, r.fallbackSubject().HasOpenIncident())
+	}
+}
+
+func TestReplayThatBeginsInAnIncidentDoesNotMakeItUsual(t *testing.T) {
+	for name, daysAfter := range map[string]int{"open": 0, "closed": 2} {
+		r := newBaselineRun(Defaults())
+		r.fallbackDays(10, 1)
+		r.fallbackDays(4, 5)
+		r.fallbackDays(daysAfter, 1)
+		usual := r.gauge(BaselineDeviation, 0)
+		again, replay := lateReplay(10)
+		again.fallbackDays(4, 6)
+		again.fallbackDays(daysAfter, 1)
+		replay.IsRequested = true
+		r.set.AdoptBaselines(replay)
+		require.Equal(t, usual["fallback up"], r.gauge(BaselineDeviation, 0)["fallback up"], name)
+		observations, _ := r.fallbackRateSince(20)
+		require.EqualValues(t, (14+daysAfter)*240, observations, name)
 	}
 }
 

@@ -30,6 +30,20 @@ func (s *Subject) RemembersLonger(other *Subject) bool {
 	return other.profile.isEmpty() || s.profile.firstHour() < other.profile.firstHour()
 }
 
+// HadIncidentAtStartOf reports whether the subject had an incident during the first days of another profile, which has then learned
+// that incident as usual.
+func (s *Subject) HadIncidentAtStartOf(other *Subject) bool {
+	const learningDays = 3
+	start := other.profile.firstHour() * minutesPerHour
+	for i := range s.detectors {
+		in := &s.detectors[i].incident
+		if in.wasOpenSince(start) && in.since < start+learningDays*minutesPerDay {
+			return true
+		}
+	}
+	return false
+}
+
 // Adopt takes the profile and the incidents of a subject that has counted the same messages again, and keeps the totals. The
 // other subject must not be used afterward.
 //

@@ -3,6 +3,7 @@ package history
 import (
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
@@ -13,9 +14,9 @@ type comparison struct {
 	stored, replayed stepTallies
 	doubts           []doubt
 
-	// A corrected mapping has changed who the users are, or which of them asked for a human agent. The stored numbers are then
-	// worse than those of a replay that lacks earlier visits.
-	correctsUsers, correctsHandovers bool
+	// otherHandovers has the bots and channels for which a corrected mapping has changed the users who asked for a human agent,
+	// but not the active users. The stored numbers are then worse than those of a replay that lacks earlier visits.
+	otherHandovers map[string]bool
 }
 
 // doubt is a time in which the replay lacks messages, or in which that cannot be ruled out.
@@ -53,8 +54,10 @@ func (c *Correction) compare(stored []File) *comparison {
 		}
 	}
 	if c.correctsMapping() && !c.KeepsUsers {
-		result.correctsUsers = differsClearly(storedSum, replayedSum, activeUsers)
-		result.correctsHandovers = differsClearly(storedSum, replayedSum, handoverUsers)
+		result.otherHandovers = differingPairs(storedSum, replayedSum, handoverUsers)
+		for pair := range differingPairs(storedSum, replayedSum, activeUsers) {
+			delete(result.otherHandovers, pair)
+		}
 	}
 	return result
 }
@@ -145,19 +148,31 @@ func isMisread(stored, replayed tally) bool {
 	return false
 }
 
-// differsClearly reports whether any series of a metric differs by more than erased users and logins can explain.
-func differsClearly(a, b tally, metric string) bool {
+// differingPairs returns the bots and channels whose users differ by more than erased users and logins can explain.
+func differingPairs(a, b tally, metrics ...string) map[string]bool {
 	const minShare, minCount = 0.05, 3
 	all := tally{}
 	all.add(a)
 	all.add(b)
+	pairs := map[string]bool{}
 	for series := range all {
+		name, pair, _ := strings.Cut(series, labelSeparator)
 		difference := math.Abs(float64(a[series] - b[series]))
-		if metricOf(series) == metric && difference >= max(minShare*float64(a[series]), minCount) {
-			return true
+		if slices.Contains(metrics, name) && difference >= max(minShare*float64(a[series]), minCount) {
+			pairs[pair] = true
 		}
 	}
-	return false
+	return pairs
+}
+
+// hasOtherUsers reports whether a corrected mapping has changed who the users of a day are.
+func (c *comparison) hasOtherUsers(day Range) bool {
+	return c.correctsMapping() && len(differingPairs(c.stored.during(day), c.replayed.during(day), activeUsers, recentUsers)) > 0
+}
+
+// lacksVisits reports whether the replay may not know the earlier visits of a day's users.
+func (c *comparison) lacksVisits(day Range) bool {
+	return c.KeepsUsers || c.lacksMessagesWithin(day, day.From)
 }
 
 // lacksMessagesWithin reports whether the replay may lack messages in r, or in the given time before it.

@@ -34,9 +34,10 @@ const (
 	Expired    Reason = "the messages are no longer in the stream"
 	OtherInput Reason = "the mapping or an events setting has changed since"
 
-	otherMessages Reason = "the stream does not have the same messages that were counted"
-	misread       Reason = "the mapping now rejects some of the messages, or ignores all"
+	otherMessages Reason = "messages were deleted or lost, or other streams or subjects were read"
+	misread       Reason = "the current mapping cannot read all messages that were counted"
 	lacksChats    Reason = "some chats or ratings depend on earlier messages that could not be recounted"
+	otherUsers    Reason = "only the numbers of users were kept, because earlier visits could not be recounted"
 	otherZone     Reason = "the time zone has changed since"
 	otherLabels   Reason = "some label values no longer fit into the limits"
 )
@@ -46,7 +47,7 @@ type Plan struct {
 	Change
 	Replaced  int // the number of days that are replaced
 	Kept      []KeptRun
-	KeptUntil int64 // the end of the last stored day that stays as it is, or 0
+	KeptUntil int64 // the end of the last stored day that is not fully corrected, or 0
 	// DoubtUntil is the end of the last time in which the replay does not match the stored days, or 0. Nothing may be learned
 	// from a replay that includes it.
 	DoubtUntil int64
@@ -71,7 +72,7 @@ func (c *Correction) Plan(all []File) Plan {
 	comparison := c.compare(stored)
 	var plan Plan
 	var added []File
-	var refused []doubt
+	var refused, partlyKept []doubt
 	for _, f := range c.Days {
 		if f.From < c.Recount.MissedUntil {
 			added = append(added, f)
@@ -87,10 +88,15 @@ func (c *Correction) Plan(all []File) Plan {
 		}
 		added = append(added, day)
 		plan.Replaced++
+		if comparison.lacksVisits(f.Range) && comparison.hasOtherUsers(f.Range) {
+			partlyKept = append(partlyKept, doubt{f.Range, otherUsers})
+		}
 	}
 	for _, f := range stored {
 		if !Covers(added, f.Range) {
 			plan.keep(f.Label, c.reasonFor(f.Range, refused))
+		} else if reason := firstReason(partlyKept, f.Range); reason != "" {
+			plan.keep(f.Label, reason)
 		}
 	}
 	for _, d := range comparison.doubts {
@@ -131,16 +137,13 @@ func (c *comparison) correct(f File, stored []File) (File, Reason) {
 		return f, otherMessages
 	}
 	day.Series = append(day.Series, recountedSeries)
-	lacksVisits := c.KeepsUsers || c.lacksMessagesWithin(f.Range, f.From)
 	switch {
-	case !lacksVisits:
+	case !c.lacksVisits(f.Range):
 		day.KnownSince = rivals[0].day.KnownSince
-	case c.correctsUsers:
-		day.UsersSince = rivals[0].day.UsersSince // its KnownSince tells reports that earlier visits are missing
 	case slices.ContainsFunc(rivals, func(p part) bool { return p.source.Date != f.Date || p.From < f.From || p.To > f.To }):
 		return f, otherZone
 	default:
-		day.takeUsers(rivals, !c.correctsHandovers)
+		day.takeUsers(rivals, c.otherHandovers)
 	}
 	return InMemory(f.Label, day.encode()), ""
 }

@@ -53,7 +53,7 @@ func (r Recount) OtherMapping(from time.Time, zone *time.Location) string {
 	}
 	until := formatTime(r.OtherMappingUntil, zone)
 	if r.InputChanged == 0 {
-		return fmt.Sprintf("Some or all days up to %s were counted with another mapping. The recount could not correct them.", until)
+		return fmt.Sprintf("Some numbers up to %s were counted with another mapping. The recount could not correct them.", until)
 	}
 	return fmt.Sprintf("The days up to %s were counted with another mapping. If the current mapping also reads their messages "+
 		"correctly, run bot-exporter recount.", until)

@@ -5,42 +5,43 @@ import (
 	"sync"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-var userGauges = sync.OnceValue(func() (list []collectors.UserGauge) {
+// cohortOfMetric has the metrics that depend on earlier visits, each with the first cohort that it counts.
+var cohortOfMetric = sync.OnceValue(func() map[string]session.Cohort {
+	cohorts := map[string]session.Cohort{collectors.UsersNew.Name: session.CohortNew, collectors.UserReturns.Name: session.CohortReturning}
 	for _, m := range collectors.Catalog() {
-		list = append(list, m.UserGauges...)
-	}
-	return list
-})
-
-// takeUsers replaces the numbers of users with the stored numbers, because they depend on visits that the replay has not seen. The
-// users who asked for a human agent are included only if withHandovers is true.
-func (d *Day) takeUsers(stored []part, withHandovers bool) {
-	isTaken := func(c session.Cohort) bool { return withHandovers || c != session.CohortRequestedHandover }
-	metrics := []*metric.Def{collectors.UsersNew, collectors.UserReturns}
-	for _, gauge := range userGauges() {
-		if slices.ContainsFunc(gauge.Cohorts, isTaken) {
-			metrics = append(metrics, gauge.Metric)
+		for _, gauge := range m.UserGauges {
+			cohorts[gauge.Metric.Name] = gauge.Cohorts[0]
 		}
 	}
-	isOfUsers := d.seriesOf(metrics)
+	return cohorts
+})
+
+// takeUsers replaces the numbers of users with the stored numbers, because they depend on visits that the replay has not seen. It
+// leaves out the users who asked for a human agent on the given bots and channels.
+func (d *Day) takeUsers(stored []part, otherHandovers map[string]bool) {
+	isTaken := func(c session.Cohort, bot, channel string) bool {
+		return c != session.CohortRequestedHandover || !otherHandovers[pairKey(bot, channel)]
+	}
+	isOfUsers := d.userSeries(isTaken)
 	d.Changes = slices.DeleteFunc(d.Changes, func(p Point) bool {
 		series, _ := p.Series()
 		return isOfUsers[series]
 	})
 	d.Visits = slices.DeleteFunc(d.Visits, func(p Point) bool {
 		group, _, _ := p.splitGroupCell()
-		return isTaken(d.Groups[group].Cohort)
+		g := d.Groups[group]
+		return isTaken(g.Cohort, g.Bot, g.Channel)
 	})
 	users := Day{}
 	for _, s := range stored {
 		cancelLevels(&users, stepOf(s.From+1)) // each file starts from 0
-		users.addSeries(s.day, s.day.seriesOf(metrics))
+		users.addSeries(s.day, s.day.userSeries(isTaken))
 		for _, p := range s.day.Visits {
-			if group, age, pause := p.splitGroupCell(); isTaken(s.day.Groups[group].Cohort) {
+			group, age, pause := p.splitGroupCell()
+			if g := s.day.Groups[group]; isTaken(g.Cohort, g.Bot, g.Channel) {
 				d.Visits = append(d.Visits, Point{groupCell(len(d.Groups)+group, age, pause), p.Step, p.N})
 			}
 		}
@@ -48,7 +49,19 @@ func (d *Day) takeUsers(stored []part, withHandovers bool) {
 		d.KnownSince = s.day.KnownSince
 		d.UsersSince = s.day.UsersSince
 	}
-	d.addSeries(&users, users.seriesOf(metrics))
+	d.addSeries(&users, users.userSeries(isTaken))
+}
+
+// userSeries reports for each element of d.Series whether it counts users that the function selects.
+func (d *Day) userSeries(selects func(c session.Cohort, bot, channel string) bool) []bool {
+	isSelected := make([]bool, len(d.Series))
+	for i, series := range d.Series {
+		if cohort, ok := cohortOfMetric()[metricOf(series)]; ok {
+			_, labels := SplitSeries(series)
+			isSelected[i] = len(labels) >= 2 && selects(cohort, labels[0], labels[1])
+		}
+	}
+	return isSelected
 }
 
 // addSeries adds the selected series of another day, with their changes.

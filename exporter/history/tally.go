@@ -25,6 +25,7 @@ var compared = append([]string{
 // The names under which a tally has the visits and the badly rated chats.
 const (
 	activeUsers   = "active_users"
+	recentUsers   = "recent_users" // the active users whose previous visit was recent enough for any replay to know it
 	handoverUsers = "handover_users"
 	badRatings    = "bad_ratings"
 )
@@ -34,6 +35,8 @@ var (
 	ignoredByMapping = collectors.EventsIgnored.Name + labelSeparator + collectors.IgnoredByMapping
 	ofUnknownChats   = collectors.EventsIgnored.Name + labelSeparator + collectors.IgnoredUnknownChat
 )
+
+func pairKey(bot, channel string) string { return bot + labelSeparator + channel }
 
 func metricOf(series string) string {
 	name, _, _ := strings.Cut(series, labelSeparator)
@@ -90,11 +93,20 @@ func (s stepTallies) add(d *Day) {
 			s.addPoint(d.Series[series], p)
 		}
 	}
-	cohorts := map[session.Cohort]string{session.CohortActive: activeUsers, session.CohortRequestedHandover: handoverUsers}
 	for _, p := range d.Visits {
-		group, _, _ := p.splitGroupCell()
-		if g := d.Groups[group]; cohorts[g.Cohort] != "" {
-			s.addPoint(strings.Join([]string{cohorts[g.Cohort], g.Bot, g.Channel}, labelSeparator), p)
+		const recentDays = 2
+		group, date, previous := d.Visit(p)
+		g := d.Groups[group]
+		pair := labelSeparator + pairKey(g.Bot, g.Channel)
+		switch g.Cohort {
+		case session.CohortRequestedHandover:
+			s.addPoint(handoverUsers+pair, p)
+		case session.CohortActive:
+			s.addPoint(activeUsers+pair, p)
+			if previous >= date-recentDays {
+				s.addPoint(recentUsers+pair, p)
+			}
+		default:
 		}
 	}
 	for _, p := range d.BadRatings {

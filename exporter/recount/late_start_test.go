@@ -2,6 +2,7 @@ package recount
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -9,7 +10,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 )
 
@@ -126,7 +126,7 @@ func TestSmallBotWhoseOldMessagesAreRejectedKeepsItsDays(t *testing.T) {
 	days := e.days()
 	result := e.recount(requested)
 	requireSameDays(t, days, e.days())
-	require.Contains(t, result.Kept[0].Reason, "the mapping now rejects")
+	require.Contains(t, result.Kept[0].Reason, "the current mapping cannot read")
 }
 
 // without removes the numbers that begin with any of the prefixes.
@@ -154,38 +154,50 @@ func TestWrongLabelValuesDoNotBlockTheirCorrection(t *testing.T) {
 	require.Equal(t, daysFrom(5, 7), matchingDays(fresh.days(), e.days()))
 }
 
-func TestUsersThatTheMappingMiscountedAreCorrectedFromAShortStream(t *testing.T) {
+// only keeps the numbers that contain the text.
+func only(days map[int]dayCounts, text string) map[int]dayCounts {
+	for _, counts := range days {
+		maps.DeleteFunc(counts, func(key string, _ float64) bool { return !strings.Contains(key, text) })
+	}
+	return days
+}
+
+func TestMissingHandoverUsersAreCorrectedFromAShortStream(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct {
-		wrong, cohort string
-		isExact       bool // whether the other numbers of users stay exact
-	}{
-		"no handovers": {rightMapping + ` | select(.type | startswith("handover") | not)`, "visit{ shop", true},
-		"wrong bot":    {strings.Replace(rightMapping, `"shop"`, `"shpo"`, 1), "visit{active shop", false},
+	const handoverVisits = "visit{ shop"
+	b := startBroker(t, teamMessages(8, time.Minute))
+	e, fresh := miscounted(t, b, rightMapping+` | select(.type | startswith("handover") | not)`)
+	b.purge("", 1.5)
+	require.Equal(t, daysFrom(0, 4), keptDays(e.recount(requested)))
+	users := func(e *exporter) (n float64) {
+		for _, users := range only(e.days(), handoverVisits)[6] {
+			n += users
+		}
+		return n
+	}
+	require.Positive(t, users(e))
+	require.Equal(t, users(fresh), users(e))
+	others := func(e *exporter) map[int]dayCounts { return without(e.days(), handoverVisits, "level bot_handover") }
+	require.Equal(t, daysFrom(5, 7), matchingDays(others(fresh), others(e)))
+}
+
+func TestOtherUsersOfAShortStreamAreKeptAndNamed(t *testing.T) {
+	t.Parallel()
+	for name, wrong := range map[string]string{
+		"renamed channel": strings.Replace(rightMapping, `"web"`, `(if .user < "u2" then "app" else "web" end)`, 1),
+		"anonymous users": strings.Replace(rightMapping, `user}`, `user: .chat}`, 1),
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := startBroker(t, teamMessages(8, time.Minute))
-			e, fresh := miscounted(t, b, c.wrong)
+			e, _ := miscounted(t, b, wrong)
+			visits := only(e.days(), "visit{")
 			b.purge("", 1.5)
-			e.recount(requested)
-			visits := func(e *exporter) (n float64) {
-				for key, users := range e.days()[6] {
-					if strings.HasPrefix(key, c.cohort) {
-						n += users
-					}
-				}
-				return n
-			}
-			require.Positive(t, visits(e))
-			require.Equal(t, visits(fresh), visits(e))
-			others := func(e *exporter) map[int]dayCounts { return without(e.days(), c.cohort, "level bot_handover") }
-			require.Equal(t, c.isExact, slices.Contains(matchingDays(others(fresh), others(e)), 6))
-
-			files, err := e.Store.History()
-			require.NoError(t, err)
-			day, err := new(history.Decoder).Decode(files[6], false)
-			require.NoError(t, err)
-			require.Equal(t, c.isExact, day.KnownSince == 0, "reports must know if earlier visits are missing")
+			result := e.recount(requested)
+			requireSameDays(t, visits, only(e.days(), "visit{"))
+			require.Equal(t, 3, result.ReplacedDays)
+			require.Equal(t, daysFrom(0, 7), keptDays(result))
+			require.Contains(t, result.Kept[len(result.Kept)-1].Reason, "only the numbers of users")
+			require.NotEmpty(t, e.Engine.Status().Recount.OtherMapping(dayNumber(7), time.UTC))
 		})
 	}
 }
