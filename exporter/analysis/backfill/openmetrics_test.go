@@ -24,7 +24,7 @@ import (
 var start = time.Unix(1_800_000_000, 0)
 
 // applySimulated applies simulated events to set. If scrape is not nil, it is called for each step
-// once all events up to that step have been applied.
+// once all events and timeouts up to that step have been counted.
 func applySimulated(set *collectors.Set, events int, step time.Duration, scrape func(at time.Time)) {
 	sim := simulate.New(simulate.Config{Seed: 1, Start: start.Add(time.Second), ChatsPerHour: 600})
 	next := start
@@ -32,6 +32,7 @@ func applySimulated(set *collectors.Set, events int, step time.Duration, scrape 
 		at, e := sim.Next()
 		for ; next.Before(at); next = next.Add(step) {
 			if scrape != nil {
+				set.AdvanceTo(next.UnixNano())
 				scrape(next)
 			}
 		}

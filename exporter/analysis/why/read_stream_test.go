@@ -48,7 +48,7 @@ func TestPartialReadFindsTheSameCasesInItsPeriods(t *testing.T) {
 			whole, wholeSet := New(q, in.Config.KPIs)
 			whole.Periods = read.coverage.Periods
 			whole.Until = c.span.To
-			_, err = in.Read(t.Context(), wholeSet, input.ReadOptions{})
+			_, err = in.Read(t.Context(), wholeSet, input.ReadOptions{Extent: read.coverage.Extent, UntilNow: true})
 			require.NoError(t, err)
 			from := read.coverage.Periods[len(read.coverage.Periods)-1].From
 			got, want := read.cases.Explain(from, analysistest.SimulatedEnd), whole.Explain(from, analysistest.SimulatedEnd)

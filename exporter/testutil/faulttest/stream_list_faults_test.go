@@ -148,8 +148,8 @@ func (c *listCluster) awaitCurrentReplicas() {
 	}
 }
 
-// padToNextDigest publishes messages without events until a state digest is due, and returns its sequence number. The exporter must
-// have applied all messages.
+// padToNextDigest publishes messages without events until a state digest is due, and then the event that triggers it. It returns the
+// digest's sequence number. The exporter must have applied all messages.
 func (s *services) padToNextDigest(d *daemon) (boundary uint64) {
 	s.t.Helper()
 	seq := uint64(d.Value("bot_exporter_applied_sequence"))
@@ -157,6 +157,7 @@ func (s *services) padToNextDigest(d *daemon) (boundary uint64) {
 	for ; seq < boundary; seq++ {
 		require.NoError(s.t, s.store(s.t.Context(), paddingSubject, strconv.FormatUint(seq, 10)))
 	}
+	require.NoError(s.t, s.store(s.t.Context(), surveyStream+".chats", `{"type":"chat.started","chat":"after-padding"}`))
 	return boundary
 }
 
