@@ -27,7 +27,7 @@ func (rec *Recording) checkOtherTargets(ctx context.Context, db *dataDir, target
 	if err != nil {
 		return err
 	}
-	var conflict error
+	var earliest *overlap
 	for i := range rec.families {
 		fam := &rec.families[i]
 		hidesTargetLabel := len(TargetLabelsOf(fam.Def, target)) < len(target)
@@ -42,21 +42,36 @@ func (rec *Recording) checkOtherTargets(ctx context.Context, db *dataDir, target
 		err := db.eachSeries(ctx, fam.Def.Name, nil, 0, func(l labels.Labels, samples iter.Seq2[int64, float64]) {
 			j := joins[l.MatchLabels(true, names...).Hash()]
 			other := l.MatchLabels(false, names...)
-			if conflict != nil || j.first == nil || mayCoexist(labels.New(target...), other, lastReady) {
+			if j.first == nil || mayCoexist(labels.New(target...), other, lastReady) {
 				return
 			}
-			if at, ok := firstRise(samples, j.begin+tolerance, j.end); ok {
-				conflict = fmt.Errorf("cannot backfill bot %q on channel %q: Prometheus already counts it under the labels %s at %s, "+
-					"and dashboards would add up both; pass those labels with --label, delete their series, or leave out their period "+
-					"with --from or --to; for a replica or another installation, let Prometheus scrape both exporters first",
-					l.Get(metric.Bot.Name), l.Get(metric.Channel.Name), other, formatTime(at))
+			at, ok := firstRise(samples, j.begin+tolerance, j.end)
+			if ok && (earliest == nil || earliest.follows(at, l)) {
+				earliest = &overlap{at: at, series: l.Copy(), target: other}
 			}
 		})
 		if err != nil {
 			return fmt.Errorf("read existing samples from the Prometheus data directory: %w", err)
 		}
 	}
-	return conflict
+	if earliest == nil {
+		return nil
+	}
+	return fmt.Errorf("cannot backfill bot %q on channel %q: Prometheus already counts it under the labels %s at %s, "+
+		"and dashboards would add up both; pass those labels with --label, delete their series, or leave out their period "+
+		"with --from or --to; for a replica or another installation, let Prometheus scrape both exporters first",
+		earliest.series.Get(metric.Bot.Name), earliest.series.Get(metric.Channel.Name), earliest.target, formatTime(earliest.at))
+}
+
+// overlap is a time at which another target has counted a series.
+type overlap struct {
+	at             int64
+	series, target labels.Labels
+}
+
+// follows orders overlaps by time and labels, because Prometheus returns the series in no fixed order.
+func (o *overlap) follows(at int64, series labels.Labels) bool {
+	return o.at > at || o.at == at && labels.Compare(o.series, series) > 0
 }
 
 // mayCoexist reports whether two targets may both count a bot in the same period. lastReady has the last sample of each
