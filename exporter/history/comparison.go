@@ -11,6 +11,7 @@ import (
 // comparison says where a replay differs from the stored days.
 type comparison struct {
 	*Correction
+	storedDays       []File
 	stored, replayed stepTallies
 	doubts           []doubt
 
@@ -36,7 +37,7 @@ func firstReason(doubts []doubt, r Range) Reason {
 }
 
 func (c *Correction) compare(stored []File) *comparison {
-	result := &comparison{Correction: c}
+	result := &comparison{Correction: c, storedDays: stored}
 	checked := Range{max(c.From, c.Recount.MissedUntil), c.To}
 	result.stored = result.read(stored, checked)
 	result.replayed = result.read(c.Days, checked)
@@ -208,7 +209,27 @@ func (c *comparison) droppedEvents(day Range) bool {
 	stored := c.stored.during(day)
 	replayed := c.replayed.during(day)
 	dropped := func(t tally) int64 { return t[ofUnknownChats] + t.sum(collectors.EventsRejected.Name) }
-	return dropped(replayed) > dropped(stored) && stored.exceeds(replayed, collectors.Events.Name)
+	if dropped(replayed) > dropped(stored) && stored.exceeds(replayed, collectors.Events.Name) {
+		return true
+	}
+	// Another mapping or further messages can hide the loss in those totals.
+	return c.IsRequested && c.lostAtMost(day, replayed.withoutChats())
+}
+
+// lostAtMost reports whether some metric of a bot and channel has lost between 1 and limit events in r. A larger loss is the
+// effect of a correction.
+func (c *comparison) lostAtMost(r Range, limit int64) bool {
+	if limit == 0 {
+		return false
+	}
+	replayed := pairTally(c.Days, r)
+	for series, n := range pairTally(c.storedDays, r) {
+		lost := n - replayed[series]
+		if lost > 0 && lost <= limit {
+			return true
+		}
+	}
+	return false
 }
 
 // lostRatings reports whether the replay has counted ratings without the chats or the earlier ratings that they refer to.

@@ -3,8 +3,11 @@ package history
 import (
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
@@ -34,6 +37,7 @@ const (
 var (
 	ignoredByMapping = collectors.EventsIgnored.Name + labelSeparator + collectors.IgnoredByMapping
 	ofUnknownChats   = collectors.EventsIgnored.Name + labelSeparator + collectors.IgnoredUnknownChat
+	lackingFields    = collectors.EventsRejected.Name + labelSeparator + event.MissingField.String() + labelSeparator // a prefix
 )
 
 func pairKey(bot, channel string) string { return bot + labelSeparator + channel }
@@ -72,6 +76,59 @@ func (t tally) exceeds(other tally, metric string) bool {
 // messages returns the number of messages, apart from ticks and messages that a mapping ignores. Unlike the number of counted
 // events, it depends neither on the settings nor on earlier messages.
 func (t tally) messages() int64 { return t.sum(outcomes...) - t[ignoredByMapping] }
+
+// withoutChats returns the number of events that may have been dropped because their chats were unknown.
+func (t tally) withoutChats() int64 {
+	n := t[ofUnknownChats]
+	for series, increase := range t {
+		if strings.HasPrefix(series, lackingFields) {
+			n += increase
+		}
+	}
+	return n
+}
+
+// eventFields has the field that counts the events, for each counter and histogram with a bot and a channel.
+var eventFields = sync.OnceValue(func() map[string]Field {
+	byName := map[string]Field{}
+	for _, m := range collectors.Catalog() {
+		for _, def := range m.Defs {
+			switch {
+			case !def.PerPair():
+			case def.Type == metric.TypeCounter:
+				byName[def.Name] = whole
+			case def.Type == metric.TypeHistogram:
+				byName[def.Name] = observations
+			}
+		}
+	}
+	return byName
+})
+
+// pairTally adds up the steps that r touches, by metric, bot and channel. These are too many series for stepTallies.
+func pairTally(files []File, r Range) tally {
+	sum := tally{}
+	var decoder Decoder
+	for _, f := range overlapping(files, r) {
+		day, err := decoder.Decode(f, true)
+		if err != nil { // comparison.read doubts this time
+			continue
+		}
+		values := make([]Value, len(day.Series))
+		for _, p := range day.Changes {
+			if series, field := p.Series(); r.touches(p.Step) {
+				values[series][field] += p.N
+			}
+		}
+		for i, series := range day.Series {
+			name, labels := SplitSeries(series)
+			if field, ok := eventFields()[name]; ok && len(labels) >= 2 {
+				sum[name+labelSeparator+pairKey(labels[0], labels[1])] += values[i][field]
+			}
+		}
+	}
+	return sum
+}
 
 // stepTallies holds the tally of each step.
 type stepTallies map[Step]tally

@@ -201,3 +201,32 @@ func TestOtherUsersOfAShortStreamAreKeptAndNamed(t *testing.T) {
 		})
 	}
 }
+
+func TestCorrectionForOneBotHidesNoLossOfAnother(t *testing.T) {
+	t.Parallel()
+	const right = `if .noise then empty elif .late then {type, chat, score} else . end`
+	for name, wrong := range map[string]string{
+		"added bot":        `select(.chat | startswith("hr") | not) | ` + right,
+		"fewer rejections": `if .noise then error("unknown") else . end | ` + right,
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := dailyChats(12)
+			s.add(7.2, "short-1", "csat.submitted", `,"score":5,"late":true`)
+			for i := range 3 {
+				s.add(7.3, fmt.Sprint("hr-", i), "message.user", "")
+				s.add(7.31, fmt.Sprint("hr-", i), "csat.submitted", `,"score":1`)
+				s.add(7.4, "noise", "custom", `,"noise":true`)
+			}
+			withBots := ` | if .chat | startswith("hr") then .bot = "hr" end`
+			b := startBroker(t, s.sorted())
+			dir := t.TempDir()
+			b.serve(dir, withMapping(t, wrong+withBots)).stop()
+			e := b.serve(dir, withMapping(t, right+withBots))
+			days := e.days()
+			b.purge("", 2)
+			result := e.recount(requested)
+			requireSameDays(t, days, e.days())
+			require.Equal(t, append(daysFrom(0, 5), 7, 8), keptDays(result))
+		})
+	}
+}
