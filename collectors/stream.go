@@ -75,10 +75,11 @@ const (
 const (
 	IgnoredByMapping   = "mapping" // the mapping yielded nothing
 	IgnoredUnknownChat = "unknown_chat"
+	IgnoredTest        = "test"
 )
 
 func (i ignoreReason) String() string {
-	return [...]string{"", "test", IgnoredByMapping, IgnoredUnknownChat, ""}[min(i, 4)]
+	return [...]string{"", IgnoredTest, IgnoredByMapping, IgnoredUnknownChat, ""}[min(i, 4)]
 }
 
 // streamCounters holds the stream metrics that the Set updates directly. Most of them count

@@ -195,12 +195,26 @@ func (c *comparison) objection(day Range) Reason {
 	switch {
 	case c.lacksMessagesWithin(day, warmUp(c.Settings)),
 		c.Chats.hasCutChats(day, mayBeCut),
+		c.countedIgnored(day),
 		mayLackChats && (c.droppedEvents(day) || c.lostRatings(stored, replayed)):
 		return lacksChats
 	case !c.correctsMapping() && replayed.sum(collectors.LabelOverflow.Name) > overflow+overflow/10:
 		return otherLabels
 	}
 	return ""
+}
+
+// countedIgnored reports whether the replay may have counted duplicates or tests that only earlier messages reveal, in the chats
+// that close on a day.
+func (c *comparison) countedIgnored(day Range) bool {
+	day.From -= int64(c.Settings.LongestTimeout())
+	stored := c.stored.during(day)
+	replayed := c.replayed.during(day)
+	hasOtherDuplicates := stored.sum(collectors.EventsDuplicate.Name) != replayed.sum(collectors.EventsDuplicate.Name)
+	if hasOtherDuplicates && c.lacksMessagesWithin(day, int64(c.Settings.DedupWindow)) {
+		return true
+	}
+	return stored[ignoredTests] > replayed[ignoredTests] && c.lacksMessagesWithin(day, int64(c.Settings.OriginRetention()))
 }
 
 // droppedEvents reports whether the replay has dropped events of chats that it does not know, and that may close on a day.

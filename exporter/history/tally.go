@@ -35,6 +35,7 @@ const (
 var (
 	ignoredByMapping = collectors.EventsIgnored.Name + labelSeparator + collectors.IgnoredByMapping
 	ofUnknownChats   = collectors.EventsIgnored.Name + labelSeparator + collectors.IgnoredUnknownChat
+	ignoredTests     = collectors.EventsIgnored.Name + labelSeparator + collectors.IgnoredTest
 	lackingFields    = collectors.EventsRejected.Name + labelSeparator + event.MissingField.String() + labelSeparator // a prefix
 )
 

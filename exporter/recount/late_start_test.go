@@ -53,6 +53,10 @@ func TestDayThatDependsOnExpiredMessagesIsKept(t *testing.T) {
 			s.add(1.505, "short-1", "csat.submitted", `,"score":5`)
 			s.add(7.2, "short-1", "csat.submitted", `,"score":1`)
 		}, append(daysFrom(0, 5), 7)},
+		"late rating of a test": {func(s *script) {
+			s.add(1.6, "trial", "chat.started", `,"env":"test"`)
+			s.add(7.2, "trial", "csat.submitted", `,"score":1`)
+		}, append(daysFrom(0, 5), 7, 8)},
 		"late rating of a segment": {func(s *script) {
 			s.add(1.505, "short-1", "message.bot", `,"segment":"gold"`)
 			s.add(7.2, "short-1", "csat.submitted", `,"score":5`)
@@ -228,5 +232,24 @@ func TestCorrectionForOneBotHidesNoLossOfAnother(t *testing.T) {
 			requireSameDays(t, days, e.days())
 			require.Equal(t, append(daysFrom(0, 5), 7, 8), keptDays(result))
 		})
+	}
+}
+
+func TestDayWithDuplicatesOfExpiredEventsIsKept(t *testing.T) {
+	t.Parallel()
+	s := dailyChats(12)
+	for _, n := range []float64{1.6, 7.2} {
+		s.add(n, "repeated", "message.user", `,"id":"first"`)
+	}
+	cfg := withMapping(t, ".")
+	cfg.KPIs.Session.DedupWindow = 7 * day
+	b := startBroker(t, s.sorted())
+	e := b.serve(t.TempDir(), cfg)
+	days := e.days()
+	b.purge("", 2)
+	for _, kind := range []bool{automatic, requested} {
+		result := e.recount(kind)
+		requireSameDays(t, days, e.days())
+		require.Equal(t, append(daysFrom(0, 5), 7, 8), keptDays(result))
 	}
 }
