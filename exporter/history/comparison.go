@@ -196,7 +196,7 @@ func (c *comparison) objection(day Range) Reason {
 	case c.lacksMessagesWithin(day, warmUp(c.Settings)),
 		c.Chats.hasCutChats(day, mayBeCut),
 		c.countedIgnored(day),
-		mayLackChats && (c.droppedEvents(day) || c.lostRatings(stored, replayed)):
+		mayLackChats && (c.droppedEvents(day) || c.lostRatings(day)):
 		return lacksChats
 	case !c.correctsMapping() && replayed.sum(collectors.LabelOverflow.Name) > overflow+overflow/10:
 		return otherLabels
@@ -247,10 +247,21 @@ func (c *comparison) lostAtMost(r Range, limit int64) bool {
 }
 
 // lostRatings reports whether the replay has counted ratings without the chats or the earlier ratings that they refer to.
-func (c *comparison) lostRatings(stored, replayed tally) bool {
-	metrics := []string{collectors.FeedbackChanges.Name, collectors.CSATChanges.Name}
-	if !c.correctsMapping() { // a mapping also decides on segments and outcomes
-		metrics = append(metrics, collectors.SegmentCSATVotes.Name, badRatings)
+func (c *comparison) lostRatings(day Range) bool {
+	lostBadRatings := c.replayed.during(day)[badRatings] < c.stored.during(day)[badRatings]
+	if lostBadRatings && !c.correctsMapping() { // a mapping also decides on scores and outcomes
+		return true
 	}
-	return slices.ContainsFunc(metrics, func(metric string) bool { return replayed.sum(metric) < stored.sum(metric) })
+	stored := pairTally(c.storedDays, day)
+	replayed := pairTally(c.Days, day)
+	metrics := []string{collectors.FeedbackChanges.Name, collectors.CSATChanges.Name, collectors.SegmentCSATVotes.Name}
+	for series, n := range stored {
+		name, pair, _ := strings.Cut(series, labelSeparator)
+		messages := collectors.Messages.Name + labelSeparator + pair
+		isRenamed := stored[messages] > 0 && replayed[messages] == 0
+		if slices.Contains(metrics, name) && n > replayed[series] && !isRenamed {
+			return true
+		}
+	}
+	return false
 }

@@ -18,10 +18,7 @@ var outcomes = []string{
 }
 
 // compared lists the metrics of a tally.
-var compared = append([]string{
-	messagesSeries, collectors.Messages.Name, collectors.LabelOverflow.Name,
-	collectors.FeedbackChanges.Name, collectors.CSATChanges.Name, collectors.SegmentCSATVotes.Name,
-}, outcomes...)
+var compared = append([]string{messagesSeries, collectors.Messages.Name, collectors.LabelOverflow.Name}, outcomes...)
 
 // The names under which a tally has the visits and the badly rated chats.
 const (

@@ -68,12 +68,18 @@ func TestDayThatDependsOnExpiredMessagesIsKept(t *testing.T) {
 			b := startBroker(t, s.sorted())
 			e := b.serve(t.TempDir(), withMapping(t, "."))
 			days := e.days()
+			dir := t.TempDir()
+			b.serve(dir, withMapping(t, `{extra: 1} + . | del(.extra)`)).stop()
+			edited := b.serve(dir, withMapping(t, "."))
 			b.purge("", 2)
 			for _, kind := range []bool{automatic, requested} {
 				result := e.recount(kind)
 				requireSameDays(t, days, e.days())
 				require.Equal(t, c.kept, keptDays(result))
 			}
+			result := edited.recount(requested)
+			requireSameDays(t, days, edited.days())
+			require.Equal(t, c.kept, keptDays(result), "after an edit of the mapping")
 		})
 	}
 }
@@ -252,4 +258,17 @@ func TestDayWithDuplicatesOfExpiredEventsIsKept(t *testing.T) {
 		requireSameDays(t, days, e.days())
 		require.Equal(t, append(daysFrom(0, 5), 7, 8), keptDays(result))
 	}
+}
+
+func TestRatingsOfARenamedChannelAreNoLoss(t *testing.T) {
+	t.Parallel()
+	s := dailyChats(12)
+	s.add(7.502, "short-7", "csat.submitted", `,"score":5,"segment":"gold"`)
+	s.add(7.504, "short-7", "csat.submitted", `,"score":1`)
+	b := startBroker(t, s.sorted())
+	dir := t.TempDir()
+	b.serve(dir, withMapping(t, `.channel = "sms"`)).stop()
+	e := b.serve(dir, withMapping(t, "."))
+	b.purge("", 2)
+	require.Equal(t, len(daysFrom(6, 11)), e.recount(requested).ReplacedDays)
 }
