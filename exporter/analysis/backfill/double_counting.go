@@ -59,7 +59,7 @@ func (rec *Recording) checkOtherTargets(ctx context.Context, db *dataDir, target
 	}
 	return fmt.Errorf("cannot backfill bot %q on channel %q: Prometheus already counts it under the labels %s at %s, "+
 		"and dashboards would add up both; pass those labels with --label, delete their series, or leave out their period "+
-		"with --from or --to; for a replica or another installation, let Prometheus scrape both exporters first",
+		"with --from or --to; for a replica or another installation, configure Prometheus to scrape both exporters first",
 		earliest.series.Get(metric.Bot.Name), earliest.series.Get(metric.Channel.Name), earliest.target, formatTime(earliest.at))
 }
 
