@@ -59,6 +59,26 @@ func TestRecountedBaselinesSurviveACrash(t *testing.T) {
 	require.Equal(t, want, r.state())
 }
 
+func TestKPIsWaitForTheCheckpointOfARecount(t *testing.T) {
+	t.Parallel()
+	all := messagesOfDays()
+	store := storeWithout(t, all, collectors.BaselinesSection, collectors.DetectorsSection)
+	r := run(t, testConfig(), newBroker(all), store)
+	r.waitLive(uint64(len(all)))
+	recount, err := r.BeginRecount()
+	require.NoError(t, err)
+
+	failure := errors.New("disk failure")
+	store.failSaves(failure)
+	_, err = recount.Finish(endWith(oracle(testConfig(), all)))
+	require.ErrorIs(t, err, failure)
+	require.False(t, r.Status().ServesKPIs())
+
+	store.failSaves(nil)
+	require.NoError(t, r.checkpointer.save())
+	require.True(t, r.Status().ServesKPIs())
+}
+
 func TestRecountSuppliesMissingDetectorsAndKeepsTheDigest(t *testing.T) {
 	t.Parallel()
 	all := messagesOfDays()
