@@ -50,7 +50,7 @@ func (p *profiles) observeFailure(s *subject, f *session.Fact, count uint32) {
 		s.Observe(f.Clock, count, 1)
 	case n > baseline.MaxRepeats:
 		s.untested.add(f.Clock, 0)
-	case n > MaxFailuresPerChat && s.hasEnoughPeers(n, peers, f.Clock):
+	case n > MaxFailuresPerChat && f.Clock >= s.skipsRetriesUntil && s.hasEnoughPeers(n, peers, f.Clock):
 		s.FailurePairs += n - 1
 		s.Observe(f.Clock, count, 1)
 	case n <= MaxFailuresPerChat || s.HasOpenIncident():
