@@ -99,14 +99,12 @@ func (t *State) Advance(stored int64) *Fact {
 func (t *State) advance(now, dayClock int64) *Fact {
 	t.clock = now
 	t.ratings.advance(t.clock)
-	t.segments.expire(t.clock - t.ratings.window)
+	expire(&t.segments.closed, t.clock-t.ratings.window)
 	t.origins.expire(t.clock - t.originRetention)
-	for n := 0; n < maxExpiredPerCall && t.ended.Len() > 0 && t.clock-t.ended.Oldest() > reorderWindow; n++ {
-		t.ended.DropOldest()
-	}
-	for n := 0; n < maxExpiredPerCall && t.endings.Len() > 0 && t.clock-t.endings.Oldest() >= longPause; n++ {
-		t.endings.DropOldest()
-	}
+	expire(&t.ended, t.clock-reorderWindow-1)
+	expire(&t.endings, t.clock-longPause)
+	expire(&t.cases, t.clock-t.caseRetention)
+	expire(&t.strays, t.clock-caseWindow)
 	if !t.chats.anyDue(t.clock) && !t.days.due(dayClock) && !t.users.due(t.clock) {
 		return nil
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// This file reads the checkpoints of earlier releases, whose sections have version 1, 3 or 4.
+// This file reads the checkpoints of earlier releases, whose sections have version 1, 3, 4 or 5.
 
 // firstVersion lists the sections that earlier versions lack. Their tables start empty. Version 1
 // had no person records, and kept ratings only within open chats.
@@ -67,9 +67,11 @@ func (t *State) loadOldVersion(section string, r *codec.Reader) bool {
 	case section == chatsSection && r.Version < 3:
 		t.loadLegacyChats(r)
 		t.indexChats(r)
-	case section == chatsSection && r.Version < 4:
-		t.chats.Restore(r, getChatV3)
+	case section == chatsSection && r.Version < 6:
+		t.chats.Restore(r, getChatV5)
 		t.indexChats(r)
+	case section == PostscriptsSection && r.Version < 6:
+		t.endings.Restore(r, getEndingV5)
 	case section == personsSection && r.Version < 4:
 		t.users.persons.Restore(r, t.getPersonProfile)
 	case section == messagesSection && r.Version < 4:
@@ -80,12 +82,26 @@ func (t *State) loadOldVersion(section string, r *codec.Reader) bool {
 	return true
 }
 
-// getChatV3 reads a chat of version 3, which had no message IDs.
-func getChatV3(r *codec.Reader, c *chat) {
-	getChatState(r, c)
-	if c.has(flagWaiting) {
-		c.handover.clock = 0 // must be 0 for a waiting request, but version 3 could hold a stale value
+// getChatV5 reads a chat of versions 3 to 5, which lack the time of the human agent's latest event. They also have the stream
+// times of the answer and the handover, and version 3 has no message IDs.
+func getChatV5(r *codec.Reader, c *chat) {
+	var unused int64
+	isUsed := getChatState(r, c, &c.start, &c.last, &c.touched, &c.unanswered, &c.answer, &unused, &c.handover, &unused, &c.requested)
+	if isUsed && r.Version > 3 {
+		getLastMessages(r, c)
 	}
+	switch {
+	case c.has(flagEarlyOperator):
+		c.agent = c.handover
+	case c.has(flagOperator | flagResponded):
+		c.agent = c.last
+	}
+}
+
+// getEndingV5 reads an ending of version 4 or 5, which also says whether the chat was escalated.
+func getEndingV5(r *codec.Reader, at *int64) {
+	*at = r.Int()
+	_ = r.Bool()
 }
 
 // getRatedMessageV3 reads a message of version 3, in which the rating took two bits instead of three.
@@ -175,7 +191,7 @@ func (t *State) loadLegacyChats(r *codec.Reader) {
 		t.chats.opened++
 		*converted = chat{
 			user: c.user, start: min(c.start, c.last), last: c.last, touched: min(c.last, t.clock), unanswered: c.unanswered,
-			handover: pending{at: c.waiting}, requested: c.waiting, messages: c.messages, session: t.chats.opened, positive: c.positive,
+			handover: c.waiting, requested: c.waiting, messages: c.messages, session: t.chats.opened, positive: c.positive,
 			negative: c.negative,
 			device:   c.device, browser: c.browser, pair: c.pair, flags: flagStarted | flagNewReply,
 			class: t.chats.classes[strings.ToLower(channel)],

@@ -45,28 +45,18 @@ func (m agentRating) agent() uint32         { return uint32(m) >> 5 }
 func (m agentRating) kind() event.AgentKind { return event.AgentKind(m >> 3 & 3) }
 func (m agentRating) rating() event.Rating  { return event.Rating(m & 7) }
 
-// maxExpiredPerCall limits how many expired entries are removed from each table per stream message,
-// so that the cleanup never stalls event processing.
-const maxExpiredPerCall = 16
-
 // advance incrementally removes expired entries. Expired entries that are still in a table are
 // treated as absent.
 func (r *ratings) advance(clock int64) {
-	for n := 0; n < maxExpiredPerCall && r.messages.Len() > 0 && r.messages.Oldest() <= clock-r.window; n++ {
-		r.messages.DropOldest()
-	}
-	for n := 0; n < maxExpiredPerCall && r.csat.Len() > 0 && r.csat.Oldest() <= clock-r.window; n++ {
-		r.csat.DropOldest()
-	}
+	expire(&r.messages, clock-r.window)
+	expire(&r.csat, clock-r.window)
 }
 
 // message returns the record of a message for writing, and creates it if necessary.
 func (t *State) message(id uint64) *ratedMessage {
 	r := &t.ratings
 	m := r.messages.Touch(id, t.clock, t.clock-r.window)
-	for r.messages.Len() > r.max {
-		r.messages.DropOldest()
-	}
+	trim(&r.messages, r.max)
 	return m
 }
 
@@ -147,9 +137,7 @@ func (t *State) applyCSAT(f *Fact, c *chat, key uint64) {
 		f.PreviousCSAT = v.score
 	}
 	v.score = f.CSAT
-	for r.csat.Len() > r.max {
-		r.csat.DropOldest()
-	}
+	trim(&r.csat, r.max)
 	if c == nil || !c.has(flagStarted) {
 		t.rateHandled(f, key, func(closed *handledChat) { closed.badCSAT = isBadCSAT(f.CSAT) })
 	}

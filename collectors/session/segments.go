@@ -82,18 +82,9 @@ func (t *State) closeSegment(i uint32) string {
 	open.Remove(k)
 	if t.chats.At(i).has(flagStarted) {
 		*closed.Touch(key, t.clock, t.clock) = s
-		for closed.Len() > t.ratings.max {
-			closed.DropOldest()
-		}
+		trim(closed, t.ratings.max)
 	}
 	return s.Value()
-}
-
-// expire incrementally removes the segments of chats that closed at or before the given time.
-func (s *segments) expire(until int64) {
-	for n := 0; n < maxExpiredPerCall && s.closed.Len() > 0 && s.closed.Oldest() <= until; n++ {
-		s.closed.DropOldest()
-	}
 }
 
 // freeze takes a snapshot and returns a function that writes it.
