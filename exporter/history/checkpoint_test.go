@@ -79,7 +79,7 @@ func TestRecountSurvivesARestartAndIsRepeatedOnce(t *testing.T) {
 	c.restart(t)
 	require.Equal(t, want, c.Recount)
 	c.Recount.Finish(afterHours(1), &c.cfg.Session)
-	require.Equal(t, afterHours(25), c.Recount.Due)
-	c.Recount.Finish(afterHours(25), &c.cfg.Session)
+	require.Equal(t, afterHours(73), c.Recount.Due, "an hour after the timeout of email")
+	c.Recount.Finish(afterHours(73), &c.cfg.Session)
 	require.Zero(t, c.Recount.Due)
 }

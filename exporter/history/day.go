@@ -46,9 +46,10 @@ type Day struct {
 	Series  []string // see SplitSeries
 	Changes []Point  // see Point.Series
 
-	Groups     []Group
-	Visits     []Point // see Day.Visit
-	BadRatings []Point // see Day.BadRating
+	Groups          []Group
+	Visits          []Point // see Day.Visit
+	BadRatings      []Point // see Day.BadRating
+	LateAcceptances []Point // see Day.LateAcceptance
 
 	Releases []Release
 	Stalls   Stalls
@@ -112,13 +113,20 @@ func (d *Day) seriesOf(metrics []*metric.Def) []bool {
 	return belongs
 }
 
-// Group holds the labels of visits or of badly rated chats. The chats have only a bot and a channel.
+// Group holds the labels of visits, badly rated chats or late acceptances. Only visits have more than a bot and a channel.
 type Group struct {
 	Cohort                        session.Cohort
 	Bot, Channel, Device, Browser string
 }
 
-// The cell of a visit or a bad rating consists of an index into Day.Groups and two numbers.
+// KeepGroupPoints removes the visits, bad ratings and late acceptances whose steps the function rejects. Copies of d do not change.
+func (d *Day) KeepGroupPoints(keeps func(Step) bool) {
+	for _, list := range []*[]Point{&d.Visits, &d.BadRatings, &d.LateAcceptances} {
+		*list = slices.DeleteFunc(slices.Clone(*list), func(p Point) bool { return !keeps(p.Step) })
+	}
+}
+
+// The cell of a visit, a bad rating or a late acceptance consists of an index into Day.Groups and two numbers.
 const (
 	numberBits = 20
 	numberMask = 1<<numberBits - 1
@@ -167,6 +175,16 @@ func (d *Day) badRatingCell(group int, b *session.BadRating) uint64 {
 func (d *Day) BadRating(p Point) (group int, cameBack bool, at Step) {
 	group, flag, age := p.splitGroupCell()
 	return group, flag == 1, d.lastPossibleStep() - Step(age)
+}
+
+func (d *Day) lateAcceptanceCell(group int, a *session.LateAcceptance) uint64 {
+	return groupCell(group, 0, int(d.lastPossibleStep()-stepOf(a.MissedAt)))
+}
+
+// LateAcceptance decodes a point of d.LateAcceptances into an index into d.Groups and the step in which the request was missed.
+func (d *Day) LateAcceptance(p Point) (group int, missed Step) {
+	group, _, age := p.splitGroupCell()
+	return group, d.lastPossibleStep() - Step(age)
 }
 
 // lastPossibleStep returns a step that is after the end of the day in every time zone.

@@ -6,6 +6,7 @@ import (
 	"hash/crc32"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -44,8 +45,12 @@ func TestFormat1StaysReadable(t *testing.T) {
 	file := InMemory(label, data)
 	require.Equal(t, []int64{6}, totals(t, []File{file}, collectors.Events))
 
-	day, err := new(Decoder).Decode(file, true)
+	var decoder Decoder
+	_, err = decoder.Decode(distinctDay().file(), true)
 	require.NoError(t, err)
+	day, err := decoder.Decode(file, true)
+	require.NoError(t, err)
+	require.Empty(t, day.LateAcceptances, "the decoder must forget the list of the previous file")
 	require.Equal(t, start.UnixNano(), day.KnownSince)
 	require.Equal(t, []Release{{"shop", start.Add(40 * time.Minute).UnixNano()}}, day.Releases)
 	require.Equal(t, Stalls{{start.UnixNano(), label.To}}, day.Stalls)
@@ -111,7 +116,7 @@ func FuzzDecode(f *testing.F) {
 			require.Less(t, series, len(day.Series))
 			require.Less(t, field, fields)
 		}
-		for _, p := range append(day.Visits, day.BadRatings...) {
+		for _, p := range slices.Concat(day.Visits, day.BadRatings, day.LateAcceptances) {
 			group, _, _ := day.Visit(p)
 			require.Less(t, group, len(day.Groups))
 		}
@@ -125,7 +130,8 @@ func distinctDay() *Day {
 		Changes: []Point{{0, 300, 6}, {0, 290, -7}, {0, 45, 20}, {seriesCell(1, observations), 280, 8}},
 		Groups:  []Group{{}, {session.CohortActive, "shop", "web", "mobile", "safari"}},
 		Visits:  []Point{{groupCell(1, 2, 3), 270, 9}}, BadRatings: []Point{{groupCell(0, 1, 4), 260, 10}},
-		Releases: []Release{{"bank", 11}}, Stalls: Stalls{{12, 13}},
+		LateAcceptances: []Point{{groupCell(0, 0, 400), 250, 14}},
+		Releases:        []Release{{"bank", 11}}, Stalls: Stalls{{12, 13}},
 	}
 }
 
@@ -143,6 +149,7 @@ func TestOneDecoderReturnsEachDayAsItWasWritten(t *testing.T) {
 	assert.Equal(t, []Point{{0, 300, 19}, {seriesCell(1, observations), 300, 8}}, got.Changes)
 	assert.Equal(t, []Point{{groupCell(1, 2, 3), 300, 9}}, got.Visits)
 	assert.Equal(t, []Point{{groupCell(0, 1, 4), 300, 10}}, got.BadRatings)
+	assert.Equal(t, []Point{{groupCell(0, 0, 400), 300, 14}}, got.LateAcceptances)
 	_, err = d.Decode(File{Read: func() ([]byte, error) { return nil, os.ErrPermission }}, true)
 	require.ErrorIs(t, err, os.ErrPermission)
 }
@@ -157,10 +164,11 @@ func TestInconsistentFileWithAValidChecksumIsDamaged(t *testing.T) {
 		"further bytes": withChecksum(distinctDay().encode()),
 	}
 	for name, spoil := range map[string]func(*Day){
-		"unknown field":          func(d *Day) { d.Changes[0].cell = seriesCell(0, fields) },
-		"visit without a group":  func(d *Day) { d.Visits[0].cell = groupCell(2, 0, 0) },
-		"rating without a group": func(d *Day) { d.BadRatings[0].cell = groupCell(2, 0, 0) },
-		"step of another day":    func(d *Day) { d.Changes[2].Step-- },
+		"unknown field":              func(d *Day) { d.Changes[0].cell = seriesCell(0, fields) },
+		"visit without a group":      func(d *Day) { d.Visits[0].cell = groupCell(2, 0, 0) },
+		"rating without a group":     func(d *Day) { d.BadRatings[0].cell = groupCell(2, 0, 0) },
+		"acceptance without a group": func(d *Day) { d.LateAcceptances[0].cell = groupCell(2, 0, 0) },
+		"step of another day":        func(d *Day) { d.Changes[2].Step-- },
 	} {
 		d := distinctDay()
 		spoil(d)

@@ -82,8 +82,7 @@ func (p part) file() File {
 	d := *p.day
 	d.Range = p.Range
 	d.Changes = slices.DeleteFunc(p.changesWithInitialLevels(), isOutside)
-	d.Visits = slices.DeleteFunc(slices.Clone(d.Visits), isOutside)
-	d.BadRatings = slices.DeleteFunc(slices.Clone(d.BadRatings), isOutside)
+	d.KeepGroupPoints(p.touches)
 	d.Releases = slices.DeleteFunc(slices.Clone(d.Releases), func(r Release) bool { return !p.owns(r.At) })
 	d.Stalls = slices.DeleteFunc(slices.Clone(d.Stalls), func(stall Range) bool { return !p.owns(stall.To) })
 	return d.file()

@@ -42,9 +42,10 @@ func (h *HistorySource) Read(ctx context.Context, q *Query) (*Result, error) {
 	r := newHistoryReader(h, q)
 	r.start = files[0].From
 	r.result.Warnings = append(r.result.Warnings, h.Recount.Warnings(q.Previous.From, q.Period.To, q.Period.From.Location())...)
-	// Later days can still have visits and ratings that belong to the period. The newest day has all bots and channels.
+	// Later days can still have visits, ratings and acceptances that belong to the period. The newest day has all bots and channels.
 	s := &h.Settings
-	needed := streamRange(timetext.TimeRange{From: q.Previous.From, To: q.Period.To.Add(max(s.FeedbackWindow, s.RecontactWindow+s.MaxPast))})
+	reach := max(s.FeedbackWindow, s.RecontactWindow+s.MaxPast, session.CaseWindow+s.LongestTimeout())
+	needed := streamRange(timetext.TimeRange{From: q.Previous.From, To: q.Period.To.Add(reach)})
 	var intact, skipped []history.File
 	for i, f := range files {
 		isNeeded := f.Overlaps(needed) || i == len(files)-1

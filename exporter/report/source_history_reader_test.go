@@ -156,8 +156,9 @@ func TestOverlapIsDroppedExceptForLevels(t *testing.T) {
 		r := historyReader{end: history.Step(5).Start(), series: []storedSeries{{isLevel: isLevel}}}
 		points := []history.Point{{Step: 4}, {Step: 5}}
 		day := history.Day{Changes: slices.Clone(points), Visits: slices.Clone(points), BadRatings: slices.Clone(points)}
+		day.LateAcceptances = slices.Clone(points)
 		r.dropOverlap(&day)
-		assert.Equal(t, history.Day{Changes: points[2-changes:], Visits: points[1:], BadRatings: points[1:]}, day)
+		assert.Equal(t, history.Day{Changes: points[2-changes:], Visits: points[1:], BadRatings: points[1:], LateAcceptances: points[1:]}, day)
 	}
 }
 
