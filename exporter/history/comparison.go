@@ -44,14 +44,12 @@ func (c *Correction) compare(stored []File) *comparison {
 	result.compareMessages(checked)
 	storedSum, replayedSum := tally{}, tally{}
 	for _, f := range c.Days {
-		stored := result.stored.during(f.Range)
-		replayed := result.replayed.during(f.Range)
-		if firstReason(result.doubts, f.Range) == "" && !result.expectsRejections(f.Range) && isMisread(stored, replayed) {
+		if firstReason(result.doubts, f.Range) == "" && !result.expectsRejections(f.Range) && result.isMisread(f.Range) {
 			result.doubts = append(result.doubts, doubt{f.Range, misread})
 		}
 		if !result.lacksMessagesWithin(f.Range, warmUp(c.Settings)) {
-			storedSum.add(stored)
-			replayedSum.add(replayed)
+			storedSum.add(result.stored.during(f.Range))
+			replayedSum.add(result.replayed.during(f.Range))
 		}
 	}
 	if c.correctsMapping() && !c.KeepsUsers {
@@ -120,6 +118,8 @@ func hasSameMessages(stored, replayed tally, allowsMore bool) bool {
 	if stored.exceeds(replayed, messagesSeries) {
 		return false
 	}
+	// Many further messages fill every group of subjects, and would hide that a bot's subjects are gone.
+	allowsMore = allowsMore && !stored.exceeds(replayed, collectors.Messages.Name)
 	messages := stored.sum(messagesSeries)
 	if messages > 0 && (allowsMore || messages == replayed.sum(messagesSeries)) {
 		return true
@@ -132,21 +132,39 @@ func hasSameMessages(stored, replayed tally, allowsMore bool) bool {
 	return allowsMore && hasMore && !stored.exceeds(replayed, collectors.Events.Name)
 }
 
-// isMisread reports whether the mapping cannot read the messages of a day, such as because their format has changed since. That
-// is the case if new rejections explain why a kind of event, or a bot and channel, has lost over 1%.
-func isMisread(stored, replayed tally) bool {
+// isMisread reports whether the mapping cannot read the messages of a day, such as because their format has changed since. One
+// message can hold any number of events, so a single new rejection may explain any loss.
+func (c *comparison) isMisread(day Range) bool {
+	stored := c.stored.during(day)
+	replayed := c.replayed.during(day)
 	if stored.sum(collectors.Events.Name) > 0 && replayed.sum(collectors.Events.Name) == 0 {
 		return true
 	}
-	counted := []string{collectors.Events.Name, collectors.Messages.Name}
-	rejected := replayed.sum(collectors.EventsRejected.Name) - stored.sum(collectors.EventsRejected.Name)
-	for series, n := range stored {
-		lost := n - replayed[series]
-		if slices.Contains(counted, metricOf(series)) && lost > n/100 && 2*rejected >= lost {
-			return true
+	hasLoss := stored.exceeds(replayed, collectors.Events.Name) || stored.exceeds(replayed, collectors.Messages.Name)
+	rejected, _ := c.newlyDropped(day)
+	return hasLoss && rejected > 0
+}
+
+// newlyDropped returns the numbers of events in r that the stored days may have counted, but that the replay has rejected, or has
+// ignored because it does not know their chats.
+func (c *comparison) newlyDropped(r Range) (rejected, unknown int64) {
+	for step, replayed := range c.replayed {
+		if !r.touches(step) {
+			continue
+		}
+		stored := c.stored[step]
+		unknown += max(0, replayed[ofUnknownChats]-stored[ofUnknownChats])
+		for series, n := range replayed {
+			switch {
+			case metricOf(series) != collectors.EventsRejected.Name || n == stored[series]:
+			case c.correctsMapping(): // the rejections that it has ended can hide new ones
+				rejected += n
+			default:
+				rejected += max(0, n-stored[series])
+			}
 		}
 	}
-	return false
+	return rejected, unknown
 }
 
 // differingPairs returns the bots and channels whose users differ by more than erased users and logins can explain.
@@ -196,7 +214,8 @@ func (c *comparison) objection(day Range) Reason {
 	case c.lacksMessagesWithin(day, warmUp(c.Settings)),
 		c.Chats.hasCutChats(day, mayBeCut),
 		c.countedIgnored(day),
-		mayLackChats && (c.droppedEvents(day) || c.lostRatings(day)):
+		(mayLackChats || !c.correctsMapping()) && c.droppedEvents(day),
+		mayLackChats && c.lostRatings(day):
 		return lacksChats
 	case !c.correctsMapping() && replayed.sum(collectors.LabelOverflow.Name) > overflow+overflow/10:
 		return otherLabels
@@ -217,33 +236,22 @@ func (c *comparison) countedIgnored(day Range) bool {
 	return stored[ignoredTests] > replayed[ignoredTests] && c.lacksMessagesWithin(day, int64(c.Settings.OriginRetention()))
 }
 
-// droppedEvents reports whether the replay has dropped events of chats that it does not know, and that may close on a day.
+// droppedEvents reports whether the replay has dropped events of chats that it does not know, and that may close on a day. A
+// correction can hide them in the totals, so it also looks for a loss that they explain in any metric of a bot and channel.
 func (c *comparison) droppedEvents(day Range) bool {
 	day.From -= int64(c.Settings.LongestTimeout())
-	stored := c.stored.during(day)
-	replayed := c.replayed.during(day)
-	dropped := func(t tally) int64 { return t[ofUnknownChats] + t.sum(collectors.EventsRejected.Name) }
-	if dropped(replayed) > dropped(stored) && stored.exceeds(replayed, collectors.Events.Name) {
-		return true
-	}
-	// Another mapping or further messages can hide the loss in those totals.
-	return c.IsRequested && c.lostAtMost(day, replayed.withoutChats())
-}
-
-// lostAtMost reports whether some metric of a bot and channel has lost between 1 and limit events in r. A larger loss is the
-// effect of a correction.
-func (c *comparison) lostAtMost(r Range, limit int64) bool {
-	if limit == 0 {
+	rejected, unknown := c.newlyDropped(day)
+	dropped := rejected + unknown
+	if dropped == 0 {
 		return false
 	}
-	replayed := pairTally(c.Days, r)
-	for series, n := range pairTally(c.storedDays, r) {
-		lost := n - replayed[series]
-		if lost > 0 && lost <= limit {
+	replayed := pairTally(c.Days, day)
+	for series, n := range pairTally(c.storedDays, day) {
+		if lost := n - replayed[series]; lost > 0 && lost <= dropped {
 			return true
 		}
 	}
-	return false
+	return c.stored.during(day).exceeds(c.replayed.during(day), collectors.Events.Name)
 }
 
 // lostRatings reports whether the replay has counted ratings without the chats or the earlier ratings that they refer to.

@@ -16,6 +16,7 @@ var (
 	deskStream = seriesName(messagesSeries, "DESK", "1")
 	questions  = seriesName(collectors.Events.Name, "message.user")
 	ratings    = seriesName(collectors.Events.Name, "csat.submitted")
+	hrMessages = seriesName(collectors.Messages.Name, "hr", "web", "user")
 	rejections = seriesName(collectors.EventsRejected.Name, "mapping", "")
 )
 
@@ -29,6 +30,7 @@ func TestWhichStepsHaveTheSameMessages(t *testing.T) {
 		"lost message":             {tally{botStream: 5, questions: 5}, tally{botStream: 4, questions: 5}, false, false},
 		"added stream":             {tally{botStream: 5, questions: 5}, tally{botStream: 5, deskStream: 1, questions: 6}, false, true},
 		"added stream hides loss":  {tally{botStream: 5, questions: 5}, tally{botStream: 4, deskStream: 1, questions: 5}, false, false},
+		"busy bot hides loss":      {tally{botStream: 1, hrMessages: 1}, tally{botStream: 9, questions: 9}, false, false},
 		"old, same events":         {tally{questions: 5}, tally{botStream: 5, questions: 5}, true, true},
 		"old, other rules":         {tally{questions: 5, ratings: 1}, tally{botStream: 6, questions: 5, ofUnknownChats: 1}, true, true},
 		"old, no longer ignored":   {tally{questions: 5, ignoredByMapping: 1}, tally{botStream: 6, questions: 5, ratings: 1}, true, true},
@@ -44,18 +46,24 @@ func TestWhichStepsHaveTheSameMessages(t *testing.T) {
 }
 
 func TestWhichDaysAreMisread(t *testing.T) {
-	stored := tally{questions: 1000, ratings: 20}
+	stored := tally{questions: 1000, ratings: 20, rejections: 30}
 	for name, c := range map[string]struct {
 		replayed tally
 		want     bool
 	}{
-		"nothing counted":        {tally{ignoredByMapping: 1020}, true},
-		"rare kind rejected":     {tally{questions: 1000, rejections: 20}, true},
-		"rare kind ignored":      {tally{questions: 1000, ignoredByMapping: 20}, false},
-		"a hundredth rejected":   {tally{questions: 990, ratings: 20, rejections: 10}, false},
-		"duplicates are removed": {tally{questions: 500, ratings: 20, rejections: 10}, false},
+		"nothing counted":        {tally{ignoredByMapping: 1050}, true},
+		"rare kind rejected":     {tally{questions: 1000, rejections: 50}, true},
+		"rare kind ignored":      {tally{questions: 1000, rejections: 30, ignoredByMapping: 20}, false},
+		"one event rejected":     {tally{questions: 999, ratings: 20, rejections: 31}, true},
+		"transcripts rejected":   {tally{questions: 500, ratings: 20, rejections: 40}, true},
+		"fewer rejections":       {tally{questions: 1000, rejections: 20, ignoredByMapping: 30}, true},
+		"no rejections":          {tally{questions: 500, ratings: 50}, false},
+		"duplicates are removed": {tally{questions: 500, ratings: 20, rejections: 30}, false},
+		"only more rejections":   {tally{questions: 1000, ratings: 20, rejections: 40}, false},
 	} {
-		assert.Equal(t, c.want, isMisread(stored, c.replayed), name)
+		correction := &Correction{IsRequested: true, Recount: Recount{OtherMappingUntil: 1}}
+		days := comparison{Correction: correction, stored: stepTallies{1: stored}, replayed: stepTallies{1: c.replayed}}
+		assert.Equal(t, c.want, days.isMisread(Range{0, Step(9).Start()}), name)
 	}
 }
 

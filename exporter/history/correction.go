@@ -32,7 +32,7 @@ type Reason string
 // Reasons for keeping days.
 const (
 	Expired    Reason = "the messages are no longer in the stream"
-	OtherInput Reason = "the mapping or an events setting has changed since"
+	OtherInput Reason = "the mapping or a setting has changed since"
 
 	otherMessages Reason = "messages were deleted or lost, or other streams or subjects were read"
 	misread       Reason = "the current mapping cannot read all messages that were counted"

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
@@ -33,7 +32,6 @@ var (
 	ignoredByMapping = collectors.EventsIgnored.Name + labelSeparator + collectors.IgnoredByMapping
 	ofUnknownChats   = collectors.EventsIgnored.Name + labelSeparator + collectors.IgnoredUnknownChat
 	ignoredTests     = collectors.EventsIgnored.Name + labelSeparator + collectors.IgnoredTest
-	lackingFields    = collectors.EventsRejected.Name + labelSeparator + event.MissingField.String() + labelSeparator // a prefix
 )
 
 func pairKey(bot, channel string) string { return bot + labelSeparator + channel }
@@ -72,17 +70,6 @@ func (t tally) exceeds(other tally, metric string) bool {
 // messages returns the number of messages, apart from ticks and messages that a mapping ignores. Unlike the number of counted
 // events, it depends neither on the settings nor on earlier messages.
 func (t tally) messages() int64 { return t.sum(outcomes...) - t[ignoredByMapping] }
-
-// withoutChats returns the number of events that may have been dropped because their chats were unknown.
-func (t tally) withoutChats() int64 {
-	n := t[ofUnknownChats]
-	for series, increase := range t {
-		if strings.HasPrefix(series, lackingFields) {
-			n += increase
-		}
-	}
-	return n
-}
 
 // stepTallies holds the tally of each step.
 type stepTallies map[Step]tally

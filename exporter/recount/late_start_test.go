@@ -272,3 +272,19 @@ func TestRatingsOfARenamedChannelAreNoLoss(t *testing.T) {
 	b.purge("", 2)
 	require.Equal(t, len(daysFrom(6, 11)), e.recount(requested).ReplacedDays)
 }
+
+func TestShorterMemoryRemovesNoRatings(t *testing.T) {
+	t.Parallel()
+	s := dailyChats(8)
+	s.add(5.2, "short-1", "csat.submitted", `,"score":5,"late":true`)
+	cfg := withMapping(t, `if .late then {type, chat, score} end`)
+	b := startBroker(t, s.sorted())
+	dir := t.TempDir()
+	b.serve(dir, cfg).stop()
+	cfg.KPIs.Session.FeedbackWindow = day
+	e := b.serve(dir, cfg)
+	days := e.days()
+	require.Zero(t, e.recount(automatic).ReplacedDays)
+	require.Contains(t, keptDays(e.recount(requested)), 5)
+	requireSameDays(t, days, e.days())
+}
