@@ -23,10 +23,16 @@ var (
 	SegmentCSATPoints = metric.Counter("bot_segment_csat_points_total",
 		"Sum of the first CSAT ratings of chats, each from 1 to 5, by segment. Changed ratings are not included.",
 		Segment)
+	SegmentCSATChanges = metric.Counter("bot_segment_csat_changed_points_total",
+		"Number of points by which users raised or lowered the CSAT ratings of chats, by segment.",
+		Segment, metric.OneOf("direction", raised, lowered))
 	SegmentCost = metric.Counter("bot_segment_cost_total",
 		"Cost of LLM calls by segment, in the currency given by the currency label.",
 		Segment, Currency)
 )
+
+// Directions in which a rating can change.
+const raised, lowered = "up", "down"
 
 // KPIs of segments.
 var (
@@ -39,6 +45,12 @@ var (
 			"included.",
 		Unit: UnitMoney, Numerator: All(SegmentCost),
 	}.groupBy("LLM cost by segment", Segment, Currency)
+	// SegmentScore is the average of the latest CSAT ratings of the chats with a segment.
+	SegmentScore = KPI{
+		Unit: UnitScore, Denominator: All(SegmentCSATVotes),
+		Numerator: All(SegmentCSATPoints).withOptional(All(SegmentCSATChanges).Is("direction", raised)).
+			withoutOptional(All(SegmentCSATChanges).Is("direction", lowered)),
+	}.bounded(1, 5)
 )
 
 // SegmentBaseline observes the outcomes of the engaged chats of each segment.
@@ -62,36 +74,36 @@ var SegmentBaseline = &Baseline{
 func segmentMeasure(outcome session.Outcome, m Measure) Measure {
 	chats := ChatTally(outcome.String(), func(c *session.Chat) bool { return c.Outcome == outcome })
 	m.KPI = segmentRate(outcome).perChat(chats, engagedChats)
+	m.KPI.Denominator = All(SegmentChats).Not("outcome", session.Unengaged) // with transferred chats, so that a router bot does not alert
 	m.Outcome = outcome.String()
 	return m
 }
 
 var segmentTable = breakdown("Segments",
-	"The rates are percentages of the engaged chats. The CSAT score is the average of the first rating of each chat.",
+	"The rates are percentages of the engaged chats, without the chats that were transferred to another bot. The CSAT score is the "+
+		"average of the latest rating of each chat.",
 	Dimension{"Segment", Segment}).
 	listedColumn("Chats", ChatsBySegment).
 	column("Containment rate", segmentContainment.lowIsBad()).
 	column("Escalation rate", segmentRate(session.Escalated)).
 	column("Abandonment rate", segmentAbandonment).
-	column("Engaged chats", countOf(engagedWithSegment)).
-	column("CSAT score", segmentScore).
+	column("Engaged chats", countOf(FinalChats(SegmentChats))).
+	column("CSAT score", SegmentScore).
 	column("Votes", countOf(All(SegmentCSATVotes))).
 	optionalColumn("Cost", KPI{Unit: UnitMoney, Numerator: All(SegmentCost), GroupBy: []metric.Label{Currency}}).
 	downloads("segment=").
 	splitsOutcomes(segmentContainment, segmentRate(session.Escalated), segmentAbandonment).
-	splits(AverageCSAT.Name, segmentScore).
+	splits(AverageCSAT.Name, SegmentScore).
 	shownAs(WorstFirst)
 
 var (
-	engagedWithSegment = All(SegmentChats).Not("outcome", session.Unengaged)
-	segmentContainment = segmentRate(session.Contained, session.Resolved, session.Transferred)
+	segmentContainment = segmentRate(session.Contained, session.Resolved)
 	segmentAbandonment = segmentRate(session.Abandoned)
-	segmentScore       = KPI{Unit: UnitScore, Numerator: All(SegmentCSATPoints), Denominator: All(SegmentCSATVotes)}.bounded(1, 5)
 )
 
-// segmentRate returns the share of the engaged chats with a segment that had one of the outcomes.
+// segmentRate returns the share of the [FinalChats] with a segment that had one of the outcomes.
 func segmentRate(outcomes ...any) KPI {
-	return Ratio("", "", All(SegmentChats).Is("outcome", outcomes...), engagedWithSegment).missingIsZero()
+	return Ratio("", "", All(SegmentChats).Is("outcome", outcomes...), FinalChats(SegmentChats)).missingIsZero()
 }
 
 func newSegments(d deps) *Module {
@@ -100,10 +112,17 @@ func newSegments(d deps) *Module {
 	chats := metric.NewFreeFormCounterVec(SegmentChats, d.pairs, d.overflow, limit)
 	votes := metric.NewFreeFormCounterVec(SegmentCSATVotes, d.pairs, d.overflow, limit)
 	points := metric.NewCompanionCounterVec(SegmentCSATPoints, d.pairs, limit)
+	changes := metric.NewCompanionCounterVec(SegmentCSATChanges, d.pairs, limit)
+	// addChange also creates both series at a first rating, because Prometheus misses the first increase of a new series.
+	addChange := func(f *session.Fact, segment string, by int) {
+		changes.Add(f.Pair, f.Clock, uint64(max(0, by)), segment, raised)
+		changes.Add(f.Pair, f.Clock, uint64(max(0, -by)), segment, lowered)
+	}
 	cost := metric.NewFreeFormAmountVec(SegmentCost, d.pairs, d.overflow, limit, currencies)
 	return &Module{
 		Name: "segments", Title: "Segments",
-		families:  []metric.Family{chats, votes, points, cost},
+		families:  []metric.Family{chats, votes, points, changes, cost},
+		optional:  []metric.Family{changes},
 		kinds:     []event.Kind{event.CSATSubmitted, event.LLMCalled},
 		field:     "data.segment",
 		itemLimit: limit,
@@ -116,7 +135,12 @@ func newSegments(d deps) *Module {
 			switch segment := cmp.Or(f.Segment, f.ChatSegment); {
 			case segment == "":
 			case f.FirstCSAT:
-				points.Add(f.Pair, f.Clock, uint64(f.CSAT), votes.Inc(f.Pair, f.Clock, segment)...)
+				segment = votes.Inc(f.Pair, f.Clock, segment)[0]
+				points.Add(f.Pair, f.Clock, uint64(f.CSAT), segment)
+				addChange(f, segment, 0)
+			case f.PreviousCSAT != 0:
+				segment = votes.Add(f.Pair, f.Clock, 0, segment)[0] // applies the limit on segments
+				addChange(f, segment, int(f.CSAT)-int(f.PreviousCSAT))
 			case f.Kind == event.LLMCalled && f.Cost > 0:
 				cost.AddNanos(f.Pair, f.Clock, f.Cost, segment, f.Currency)
 			}
@@ -124,7 +148,8 @@ func newSegments(d deps) *Module {
 		// Segments themselves are not a signal, because reports would then list them as missing data.
 		Signals: []Signal{
 			signal("escalated chats with a segment", All(SegmentChats).Is("outcome", session.Escalated)).inferred(),
-			signal("CSAT ratings with a segment", All(SegmentCSATVotes), SegmentCSATPoints).from(event.CSATSubmitted).inferred(),
+			signal("CSAT ratings with a segment", All(SegmentCSATVotes), SegmentCSATPoints, SegmentCSATChanges).
+				from(event.CSATSubmitted).inferred(),
 			chatOutcomes(segmentContainment.Numerator.And(segmentAbandonment.Numerator)),
 			containedOutcomes(segmentContainment.Numerator),
 		},

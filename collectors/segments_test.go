@@ -63,3 +63,35 @@ func TestLongSegmentsAreTruncated(t *testing.T) {
 	}
 	require.Equal(t, 2.0, sampleReader{s.set}.Sum(SegmentChats, Segment.Name, long))
 }
+
+func TestChangedRatingsChangeTheScoreOfTheirSegment(t *testing.T) {
+	s := newSlotTest(t, Defaults())
+	s.apply(0, event.Event{Kind: event.ChatStarted, Chat: "c", Segment: "pro"}, event.Event{Kind: event.ChatEnded, Chat: "c"})
+	for _, score := range []uint8{4, 1, 1, 5, 2} {
+		s.apply(time.Minute, event.Event{Kind: event.CSATSubmitted, Chat: "c", Score: score, Scale: 5})
+		require.Equal(t, float64(score), quotient(s.set, SegmentScore))
+	}
+}
+
+func TestConversationThatPassesBetweenBotsIsContainedOnce(t *testing.T) {
+	set := New(Defaults())
+	for i, last := range []event.Kind{event.MessageBot, event.HandoverRequested} {
+		chat := func(bot string, kinds ...event.Kind) {
+			for _, kind := range kinds {
+				e := event.Event{Kind: kind, Bot: bot, Channel: "web", Chat: fmt.Sprint(i), Segment: "pro", Transferred: bot == "router"}
+				set.Apply(slotStart.UnixNano(), &e, nil)
+			}
+		}
+		chat("router", event.MessageUser, event.MessageBot, event.ChatEnded)
+		chat("billing", event.MessageUser, last, event.ChatEnded)
+	}
+	require.Equal(t, 2.0, sampleReader{set}.Sum(ChatsOutcome, "outcome", "transferred"))
+	require.Equal(t, 0.5, quotient(set, Containment))
+	require.Equal(t, 0.5, quotient(set, segmentContainment))
+	require.Equal(t, 0.25, quotient(set, SegmentBaseline.Measures[0].KPI), "alerts must count the transfers of a router as healthy chats")
+}
+
+// quotient returns the total value of a ratio or an average.
+func quotient(s *Set, k KPI) float64 {
+	return sampleReader{s}.count(k.Numerator, nil)[""] / sampleReader{s}.count(k.Denominator, nil)[""]
+}

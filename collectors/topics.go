@@ -35,17 +35,17 @@ var topicTable = breakdown("Topic outcomes",
 	column("Containment rate", topicRate(containedWithTopic)).
 	downloads("topic=").
 	splitsOutcomes(topicRate(containedWithTopic), topicRate(escalatedWithTopic), topicRate(abandonedWithTopic)).
-	remark("The containment rate includes resolved and transferred chats. Unengaged chats count only in the column \"Chats\".")
+	remark("The containment rate includes resolved chats. Unengaged and transferred chats count only in the column \"Chats\".")
 
 var (
-	containedWithTopic = All(TopicChats).Is("outcome", session.Contained, session.Resolved, session.Transferred)
+	containedWithTopic = All(TopicChats).Is("outcome", session.Contained, session.Resolved)
 	escalatedWithTopic = All(TopicChats).Is("outcome", session.Escalated)
 	abandonedWithTopic = All(TopicChats).Is("outcome", session.Abandoned)
 )
 
-// topicRate returns the share of the given chats in the engaged chats with a topic.
+// topicRate returns the share of the given chats in the [FinalChats] with a topic.
 func topicRate(chats Count) KPI {
-	return Ratio("", "", chats, All(TopicChats).Not("outcome", session.Unengaged)).missingIsZero()
+	return Ratio("", "", chats, FinalChats(TopicChats)).missingIsZero()
 }
 
 func newTopics(d deps) *Module {

@@ -50,8 +50,9 @@ func (b *board) containmentTrend() *panel {
 // contacts fall on different weekdays.
 func (b *board) repeatContactRate() *panel {
 	const threeDays, begin promql.Window = "3d", "10d"
-	ended := collectors.Containment.Numerator
-	recontacted := collectors.All(collectors.ChatsRecontacted).Is(outcomeLabel.Name, session.Contained, session.Resolved, session.Transferred)
+	handled := []any{session.Contained, session.Resolved, session.Transferred}
+	ended := collectors.All(collectors.ChatsOutcome).Is(outcomeLabel.Name, handled...)
+	recontacted := collectors.All(collectors.ChatsRecontacted).Is(outcomeLabel.Name, handled...)
 	share := b.scope.KPI(count(recontacted), week, "").Div(b.scope.KPI(count(ended), week, threeDays).Where(">=", minSampleSize))
 	return b.stat("Repeat contact rate (72 h)",
 		"How often a user starts another chat within 72 hours after the bot handled their chat alone. Lower is better, because these "+
@@ -94,7 +95,7 @@ func chatsBoard(b *board) {
 			"- **Unengaged**: the user sent no message.\n"+
 			"- **Resolved**: the bot marked the chat as resolved.\n"+
 			"- **Transferred**: the chat was passed to another bot.\n"+
-			"- **Abandoned**: the bot did not answer or did not understand the last user message.\n"+
+			"- **Abandoned**: the bot did not answer or did not understand the last user message, or the user left a workflow.\n"+
 			"- **Contained**: any other chat. The bot answered, and no human agent was needed.").
 			partsOver(countAll(collectors.ChatsOutcome), outcomeLabel, chatOutcomes...).noValue(noClosedChats),
 	)
@@ -111,7 +112,8 @@ func chatsBoard(b *board) {
 	}
 	b.line(12, b.botChannelTable("Bots and channels", "Chats for each bot and channel. A closed chat counts as engaged if the user "+
 		"sent a message or the chat was escalated to a human agent.\n\n"+
-		"- **Containment rate**: percentage of engaged chats that were neither escalated nor abandoned.\n"+
+		"- **Containment rate**: percentage of engaged chats that were neither escalated nor abandoned, without the chats that "+
+		"were transferred to another bot.\n"+
 		"- **Abandonment rate**: percentage of engaged chats in which the bot did not answer or did not understand the last user "+
 		"message.\n"+
 		"- **Fallback rate**: percentage of bot messages, except proactive ones, saying that the bot did not understand.").

@@ -16,16 +16,21 @@ func (c outcomeCounts) with(outcomes ...any) collectors.Count {
 	return c.all.Is(outcomeLabel.Name, outcomes...)
 }
 
-// engaged counts the chats that rates of outcomes refer to.
+// engaged counts the chats that the rates in alerts refer to.
 func (c outcomeCounts) engaged() collectors.Count { return c.all.Not(outcomeLabel.Name, "unengaged") }
+
+// final counts the chats that the rates in tables refer to.
+func (c outcomeCounts) final() collectors.Count { return collectors.FinalChats(c.all.Series[0].Metric) }
 
 // lost counts the engaged chats that were not contained.
 func (c outcomeCounts) lost() collectors.Count { return c.with("escalated", "abandoned") }
 
-// contained counts the engaged chats that were not lost.
-func (c outcomeCounts) contained() collectors.Count {
-	return c.all.Not(outcomeLabel.Name, "unengaged", "escalated", "abandoned")
-}
+// contained counts the final chats that were not lost.
+func (c outcomeCounts) contained() collectors.Count { return c.with("contained", "resolved") }
+
+// finalChatsNote says which chats the rates in a table refer to.
+const finalChatsNote = "A closed chat counts as engaged if the user sent a message or the chat was escalated to a human agent. " +
+	"The rates leave out chats that were transferred to another bot."
 
 // outcomeRatesNote describes the columns for the rates of outcomes as items of a list.
 const outcomeRatesNote = "- **Escalation rate**: percentage of engaged chats that were escalated, including ticket requests.\n" +

@@ -34,7 +34,7 @@ func qualityBoard(b *board) {
 		"- **Verified resolution rate**: percentage of evaluated chats in which the evaluator confirmed that the user's issue "+
 		"was resolved.\n"+
 		"- **Containment rate**: percentage of chats that were neither escalated to a human agent nor abandoned. Chats with no "+
-		"user message are ignored unless they were escalated.",
+		"user message are ignored unless they were escalated, and so are chats that were transferred to another bot.",
 		settled, collectors.Containment)
 	resolution.instant("outcomes", resolution.incompleteOutcomes(collectors.ChatsOutcome), mapped(valueMapping("1", incomplete)))
 

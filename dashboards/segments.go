@@ -60,12 +60,11 @@ func (b *board) segmentTable(chats outcomeCounts) *panel {
 	link := linkTo("Show only this segment", "/d/${__dashboard.uid}", "${datasource:queryparam}", "${job:queryparam}", "${bot:queryparam}",
 		"${channel:queryparam}", "var-segment=${__value.raw:percentencode}")
 
-	p := b.table("Segments, worst first", "Shows which segments have the worst results. A closed chat counts as engaged if the user "+
-		"sent a message or the chat was escalated to a human agent.\n\n"+outcomeRatesNote+
+	p := b.table("Segments, worst first", "Shows which segments have the worst results. "+finalChatsNote+"\n\n"+outcomeRatesNote+
 		fmt.Sprintf("- **%s**: the sum of both rates after adding %v average chats, so that a few unlucky chats do not put a small "+
 			"segment first. A segment with fewer than %v engaged chats has no value and comes last.\n",
 			segmentRank, collectors.RankingPrior, collectors.MinRankedSample)+
-		"- **CSAT**: average of the first ratings of chats, from 1 to 5. **Votes** is the number of these ratings.\n"+
+		"- **CSAT**: average of the latest ratings of chats, from 1 to 5. **Votes** is the number of these ratings.\n"+
 		"- **Cost**: cost of LLM calls. A segment with costs in several currencies has one row for each currency.\n\n"+
 		"\""+allOthers+"\" combines the segments beyond the exporter's limit (`limits.segments`). Click a segment to show only that "+
 		"segment.").
@@ -74,12 +73,10 @@ func (b *board) segmentTable(chats outcomeCounts) *panel {
 	cost := p.tableQuery("Cost", b.total(countAll(collectors.SegmentCost), segment, collectors.Currency))
 	p.column("Chats", b.total(count(chats.all), segment), cellWidth(64)).incompleteColumn(collectors.SegmentChats)
 	p.segmentRankColumn(chats).
-		shareColumn("Escalation rate", chats.with("escalated"), chats.engaged()).
-		shareColumn("Abandonment rate", chats.with("abandoned"), chats.engaged())
-	votes := collectors.All(collectors.SegmentCSATVotes)
-	p.column("CSAT", b.total(collectors.Ratio("", "", collectors.All(collectors.SegmentCSATPoints), votes), segment),
-		append(slices.Clone(units[collectors.UnitScore]), cellWidth(60))...).
-		column("Votes", b.total(count(votes), segment), cellWidth(60)).
+		shareColumn("Escalation rate", chats.with("escalated"), chats.final()).
+		shareColumn("Abandonment rate", chats.with("abandoned"), chats.final())
+	p.column("CSAT", b.total(collectors.SegmentScore, segment), append(slices.Clone(units[collectors.UnitScore]), cellWidth(60))...).
+		column("Votes", b.total(count(collectors.SegmentScore.Denominator), segment), cellWidth(60)).
 		addColumn(cost, "Cost", append(costColumn(), cellWidth(64))).
 		labelColumn("Currency", collectors.Currency, mapped(otherMapping()), cellWidth(88))
 	return p.sortBy(segmentRank).
@@ -98,8 +95,8 @@ func (p *panel) segmentRankColumn(chats outcomeCounts) *panel {
 	segment := collectors.Segment
 	prior := promql.Number(collectors.RankingPrior)
 	everyRow := b.of(collectors.SegmentChats).AnyWithLabel(segment, promql.Range)
-	engaged := b.total(count(chats.engaged()), segment).Where(">=", collectors.MinRankedSample)
-	average := b.withoutFilters().KPI(share("", chats.lost(), chats.engaged()), promql.Range, "")
+	engaged := b.total(count(chats.final()), segment).Where(">=", collectors.MinRankedSample)
+	average := b.withoutFilters().KPI(share("", chats.lost(), chats.final()), promql.Range, "")
 
 	lost := p.hiddenQuery("not contained", b.total(count(chats.lost()), segment).Or(promql.Number(0).Mul(everyRow)))
 	size := p.hiddenQuery("engaged and added chats", engaged.Add(prior).Or(promql.Number(unrankedSize).Mul(everyRow)))

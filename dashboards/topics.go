@@ -70,8 +70,8 @@ func (b *board) topicsAboveUsual(chats outcomeCounts) promql.Expr {
 // topicTable lists the topics that have just broken, and then the others by how much they lower the containment rate.
 func (b *board) topicTable(chats outcomeCounts) *panel {
 	const impact, aboveUsual = "Containment lost", "Above usual"
-	p := b.table("Topics, worst first", "Shows which topics to improve first. A closed chat counts as engaged if the user sent a "+
-		"message or the chat was escalated to a human agent. Topics without engaged chats are not listed.\n\n"+
+	p := b.table("Topics, worst first", "Shows which topics to improve first. "+finalChatsNote+
+		" Topics without a rate are not listed.\n\n"+
 		"- **"+aboveUsual+"**: by how many the handovers and abandoned chats of the last $trailing exceed the topic's normal range, "+
 		"which comes from the last 7 days. It includes the handovers of open chats, and has values only during an incident, in time "+
 		"ranges of up to 6 days.\n"+outcomeRatesNote+
@@ -86,7 +86,7 @@ func (b *board) topicTable(chats outcomeCounts) *panel {
 		return p.hiddenQuery(name+", all topics, in hundreds", total.Div(promql.Number(100)))
 	}
 	contained := ofTopic("contained", chats.contained())
-	unengaged := ofTopic("unengaged", chats.with("unengaged"))
+	unrated := ofTopic("unengaged or transferred", chats.with("unengaged", "transferred"))
 	escalated := ofTopic("escalated", chats.with("escalated"))
 	abandoned := ofTopic("abandoned", chats.with("abandoned"))
 	rise := p.sumOrZero("rise", p.hiddenQuery("above usual", b.topicsAboveUsual(chats)))
@@ -95,7 +95,7 @@ func (b *board) topicTable(chats outcomeCounts) *panel {
 	allLost := ofAllTopics("not contained", chats.lost())
 
 	engaged := p.sumOrZero("engaged", contained, escalated, abandoned)
-	closed := p.sumOrZero("closed", engaged, unengaged)
+	closed := p.sumOrZero("closed", engaged, unrated)
 	p.keepPositiveRows(p.sumOrZero("ranked", engaged, rise)) // all chats of a broken topic may still be open
 	escalationRate := p.calculate("escalated share", p.sumOrZero("escalated", escalated), "/", engaged)
 	abandonmentRate := p.calculate("abandoned share", p.sumOrZero("abandoned", abandoned), "/", engaged)

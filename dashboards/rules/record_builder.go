@@ -54,7 +54,7 @@ func count(c collectors.Count, per ...metric.Label) recordedCount {
 	for _, m := range s.Where {
 		part := strings.Join(m.Values, "_or_")
 		if m.Not {
-			part = map[string]string{"": "failed", "unengaged": "engaged"}[part]
+			part = map[string]string{"": "failed", "unengaged": "engaged", "unengaged_or_transferred": "final"}[part]
 		}
 		name += "_" + part
 	}

@@ -151,11 +151,12 @@ func (f *model) applyCSAT(key ChatKey, ev timedEvent, p pair) {
 		f.csat = slices.Delete(f.csat, i, i+1)
 		if v.score != score {
 			f.series.add("bot_csat_changes_total", p.labels(labels{"from": fmt.Sprint(v.score), "to": fmt.Sprint(score)}), 1)
+			f.countSegmentVote(key, ev, p, v.score, score)
 			v.score = score
 		}
 	} else {
 		f.series.observe("bot_csat_score", p.labels(nil), float64(score))
-		f.countSegmentVote(key, ev, p, score)
+		f.countSegmentVote(key, ev, p, 0, score)
 	}
 	v.last = f.clock
 	f.csat = append(f.csat, v)

@@ -32,9 +32,9 @@ func (f *model) countSegmentCost(ev timedEvent, p pair) {
 	f.series.add("bot_segment_cost_total", l, float64(ev.Cost)/1e9)
 }
 
-// countSegmentVote counts a first CSAT rating under the segment of the event, or else of the last
-// chat that started under the key.
-func (f *model) countSegmentVote(key ChatKey, ev timedEvent, p pair, score int) {
+// countSegmentVote counts a first or changed CSAT rating under the segment of the event, or else of the last
+// chat that started under the key. The previous score of a first rating is 0.
+func (f *model) countSegmentVote(key ChatKey, ev timedEvent, p pair, previous, score int) {
 	segment := ev.Segment
 	for _, s := range f.closedSegments {
 		if s.key == key {
@@ -48,8 +48,16 @@ func (f *model) countSegmentVote(key ChatKey, ev timedEvent, p pair, score int) 
 		return
 	}
 	l := f.segmentLabels("bot_segment_csat_votes_total", segment, p)
-	f.series.add("bot_segment_csat_votes_total", l, 1)
-	f.series.add("bot_segment_csat_points_total", l, float64(score))
+	change := score - previous
+	if previous == 0 {
+		change = 0
+		f.series.add("bot_segment_csat_votes_total", l, 1)
+		f.series.add("bot_segment_csat_points_total", l, float64(score))
+	}
+	for direction, points := range map[string]int{"up": max(0, change), "down": max(0, -change)} {
+		changed := p.labels(labels{"segment": l["segment"], "direction": direction})
+		f.series.add("bot_segment_csat_changed_points_total", changed, float64(points))
+	}
 }
 
 // countSegmentChat counts a closed chat under its segment, and remembers the segment for late CSAT ratings.
