@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
@@ -32,7 +33,9 @@ const deskMapping = `{chat, bot, channel, user, id, time: .ts}
 
 // helpDesk describes a bot and its help desk. The shares are percentages.
 type helpDesk struct {
-	channels     []string // web and whatsapp by default
+	channels     []string  // web and whatsapp by default
+	start        time.Time // deskStart by default
+	days         int       // 14 by default
 	chatsPerDay  int
 	opensAt      func(request time.Time) time.Time // by default, the help desk never closes
 	meanWait     time.Duration
@@ -62,6 +65,8 @@ type deskChat struct {
 	id, channel string
 	now         time.Time
 	messages    []deskMessage
+	isInCase    bool // the help desk still keeps the previous conversation with this ID
+	isQueued    bool // the conversation ends with a missed request
 }
 
 var deskStart = time.Date(2026, 3, 16, 0, 0, 0, 0, time.UTC) // a Monday
@@ -127,13 +132,21 @@ func (c *deskChat) end(event string) {
 	}
 }
 
+func (c *deskChat) endBeforeReply() {
+	c.send(20*time.Second, "question")
+	c.send(3*time.Second, "closed")
+	c.send(c.upTo(20*time.Second), "answer")
+}
+
 func (c *deskChat) play() {
 	switch {
 	case c.story != nil && c.sometimes(c.share):
 		c.story(c)
 	case c.sometimes(5):
-		c.truth.chats++
-		c.truth.abandoned++
+		if !c.isInCase { // Otherwise, a single message looks like a reply to the human agent.
+			c.truth.chats++
+			c.truth.abandoned++
+		}
 		c.send(0, "question")
 		c.now = c.now.Add(4 * 24 * time.Hour) // The user returns only after the chat has timed out.
 	case c.sometimes(75):
@@ -152,29 +165,49 @@ func (c *deskChat) play() {
 	}
 }
 
+// endOfCase returns until when the help desk keeps the conversation, or zero if no human agent has it.
+func (c *deskChat) endOfCase() time.Time {
+	isByAgent := func(m deskMessage) bool { return m.fields["event"] == "joined" || m.fields["event"] == "wrote" }
+	if c.isQueued || !slices.ContainsFunc(c.messages, isByAgent) {
+		return time.Time{}
+	}
+	closed := c.messages[len(c.messages)-1].at
+	if c.neverEnds {
+		closed = closed.Add(oneDay)
+	}
+	return closed.Add(session.CaseWindow)
+}
+
 func (c *deskChat) miss() {
 	c.truth.missed++
+	c.isQueued = c.messages[len(c.messages)-1].fields["event"] == "escalated"
 	c.now = c.now.Add(4 * 24 * time.Hour)
 }
 
-// simulate returns two weeks of messages, sorted by their stored times. On WhatsApp, users come back with the same chat ID.
+// simulate returns the messages, sorted by their stored times. On WhatsApp, users come back with the same chat ID.
 func (d helpDesk) simulate(seed uint64) (messages []embedded.Message, truth deskTruth) {
 	random := rand.New(rand.NewPCG(seed, 1))
 	channels := d.channels
 	if channels == nil {
 		channels = []string{"web", "whatsapp"}
 	}
-	chats := 14 * cmp.Or(d.chatsPerDay, 100)
+	days := cmp.Or(d.days, 14)
+	chats := days * cmp.Or(d.chatsPerDay, 100)
 	var all []deskMessage
 	busyUntil := map[string]time.Time{}
+	caseUntil := map[string]time.Time{}
 	for i := range chats {
 		c := &deskChat{helpDesk: &d, random: random, truth: &truth, id: fmt.Sprint("c", i), channel: channels[i%len(channels)]}
-		c.now = deskStart.Add(14 * 24 * time.Hour / time.Duration(chats) * time.Duration(i)).Truncate(time.Second)
+		c.now = cmp.Or(d.start, deskStart).Add(time.Duration(days) * oneDay / time.Duration(chats) * time.Duration(i)).Truncate(time.Second)
 		if phone := fmt.Sprint("49", random.IntN(chats)); c.channel == "whatsapp" && busyUntil[phone].Before(c.now) {
 			c.id = phone
 		}
 		start := c.now
+		c.isInCase = start.Before(caseUntil[c.id])
 		c.play()
+		if len(c.messages) > 1 {
+			caseUntil[c.id] = c.endOfCase()
+		}
 		busyUntil[c.id] = c.now.Add(time.Hour)
 		if d.neverEnds {
 			busyUntil[c.id] = c.now.Add(25 * time.Hour)

@@ -23,8 +23,8 @@ func handoverEvents(kinds string) (lines []string) {
 }
 
 func TestEventsWithoutAMappingAreCheckedForMiscountedHandovers(t *testing.T) {
-	const warning = "shop: in 10 of 10 handovers on web, a human agent answered after chat.ended"
-	input := strings.Join(handoverEvents("message.user message.bot handover.requested chat.ended handover.accepted"), "")
+	const warning = "shop: in 10 of 10 chats on web, the bot's reply arrived just after chat.ended"
+	input := strings.Join(handoverEvents("message.user chat.ended message.bot"), "")
 	for flags, want := range map[string]int{"": 1, "--explain": 1, "--format=json": 1, "--strict": 1, "--channel=sms": 0} {
 		out := transcript(t, input, "- "+flags, "")
 		require.Equal(t, want, strings.Count(out, warning), "%s: %s", flags, out)

@@ -81,7 +81,7 @@ func TestOutputForRightAndWrongResults(t *testing.T) {
 		{"the same with a constant ID", `.e | if .type == "handover.requested" then .id = "once" | ., . end`, ""},
 		{"a constant ID before each message", `.e | if .type == "handover.requested" then .id = "once" | ., (.time += (1, 1, 1)) end`, "--strict"},
 		{"a constant ID in the user's next chat", `select(.n % 2 == 1) | .e + {chat: "c\(.n % 8)"} | if .type == "handover.requested" then .id = "once" end`, "--strict"},
-		{"implied requests", `.e | if .type == "handover.requested" then empty elif .type == "handover.accepted" then .time += (0, 0.5) | . + ({type: "handover.requested", id: "implied"}, {type: "message.operator"}) end`, "--strict"},
+		{"agents take over without a request", `.e | select(.type != "handover.requested")`, "--strict"},
 		{"ratings that name only a ticket", `.e + if .step == 6 then {bot: "shop", channel: "web", chat: "t\(.n)"} else {} end`, "--strict"},
 		{"some users ask twice", `.e, (select(.step == 3 and .n % 3 == 0) | .e)`, ""},
 		{"a rating with the next chat's ID", `.e, (select(.n == 2) | .e | select(.score) | .score = 1)`, ""},

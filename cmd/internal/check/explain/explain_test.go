@@ -92,12 +92,15 @@ func TestEventsOfChatAreExplained(t *testing.T) {
 		{0, event.Event{Kind: event.CSATSubmitted, Score: 3, Scale: 11, User: "bob"}, "csat.submitted: chat has already ended; CSAT rating changed from 5 to 2; converted from 3 out of 11; replaces another user's rating, because only the last rating in a group chat is counted; new user (device unknown, browser unknown)"},
 		{0, event.Event{Kind: event.MessageBot}, "message.bot: arrived just after its chat ended, so it is counted without reopening the chat"},
 		{0, event.Event{Kind: event.ChatEnded, Chat: "x"}, "chat.ended: no open chat has this ID"},
-		{time.Hour, event.Event{Kind: event.MessageUser, User: "ada"}, "message.user: new chat opened with the ID of an earlier chat; awaiting a response; repeat contact (the user's previous chat was escalated); returning user"},
+		{time.Hour, event.Event{Kind: event.MessageUser, User: "ada"}, "message.user: may belong to an earlier chat, so the reaction decides whether it starts a new chat; awaiting a response; returning user"},
+		{time.Second, event.Event{Kind: event.MessageBot}, "message.bot: chat is now counted; responded after 1s; repeat contact (the user's previous chat was escalated)"},
+		{0, event.Event{Kind: event.ChatEnded}, "chat.ended: chat closed; outcome: contained, duration: 1s, user messages: 1"},
+		{time.Hour, event.Event{Kind: event.MessageUser, User: "ada"}, "message.user: new chat opened with the ID of an earlier chat; awaiting a response; repeat contact (the user's previous chat was contained); returning user"},
 		{0, event.Event{Kind: event.ChatEnded, HasTime: true, Time: 1}, "chat.ended: event time is too far in the past, so the time at which it was stored is used instead; chat closed; outcome: abandoned, duration: 0s, user messages: 1"},
 		{0, event.Event{Kind: event.MessageBot, Chat: "b", Proactive: true}, "message.bot: chat opened, but not counted until the user acts; proactive message"},
 		{time.Minute, event.Event{Kind: event.ElementClicked, Chat: "b", User: "ada", Title: "Yes"}, `element.clicked: chat is now counted; user replied to the proactive message; user clicked "Yes"; user counted as active`},
 		{0, event.Event{Kind: event.ChatEnded, Chat: "b"}, "chat.ended: chat closed; outcome: unengaged, duration: 0s, user messages: 0"},
-		{time.Minute, event.Event{Kind: event.MessageUser, Chat: "b", User: "ada"}, "message.user: follows the end of its chat, so it starts a new chat only if somebody reacts; awaiting a response; user counted as active"},
+		{time.Minute, event.Event{Kind: event.MessageUser, Chat: "b", User: "ada"}, "message.user: may belong to an earlier chat, so the reaction decides whether it starts a new chat; awaiting a response; user counted as active"},
 		{time.Second, event.Event{Kind: event.CSATSubmitted, Chat: "b", Score: 4}, "csat.submitted: CSAT rating 4; user counted as active"},
 		{time.Hour / 4, event.Event{Kind: event.MessageBot, Chat: "b"}, "message.bot: probably a notice, a survey or the answer to a later message, so it has no response time"},
 	} {
@@ -158,9 +161,6 @@ func TestIntegrationMistakesAreDetected(t *testing.T) {
 		},
 		"all 9 chats have the same user": func(int) []event.Event {
 			return []event.Event{{Kind: event.MessageUser, User: "user"}, {Kind: event.MessageBot}}
-		},
-		"found 9 accepted handovers but no handover requests": func(i int) []event.Event {
-			return []event.Event{{Kind: event.MessageUser, User: user(i)}, {Kind: event.HandoverAccepted}, {Kind: event.MessageOperator}, {Kind: event.MessageBot}}
 		},
 		"18 of 36 messages reuse an earlier message ID": func(i int) []event.Event {
 			question, answer := event.Event{Kind: event.MessageUser, User: user(i), Message: "q"}, event.Event{Kind: event.MessageBot, Message: "a"}

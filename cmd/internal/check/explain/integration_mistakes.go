@@ -40,10 +40,6 @@ var incompleteChatChecks = []func(*channelStats) string{
 		return warnIf(s.singleEvent > maxCoincidences && s.singleEvent == s.chats+s.botOnly && !s.reliesOnTraces(),
 			"all %d chats have only one event; use the same data.chat for all events of a chat", s.singleEvent)
 	},
-	func(s *channelStats) string {
-		return warnIf(s.accepted > 0 && s.requests == 0, "found %s but no handover requests; send handover.requested when the user "+
-			"asks for a human agent", console.Plural(s.accepted, "accepted handover"))
-	},
 }
 
 // checks detect likely mistakes in a bot's integration. Each returns a warning, or "" if it finds

@@ -35,7 +35,6 @@ func TestWarningsStartAtTheirThresholds(t *testing.T) {
 		{func(p *channelStats) { p.singleEvent, p.botOnly = 20, 1 }, func(p *channelStats) { p.singleEvent, p.botOnly = 21, 1 }, "all 21 chats have only one event"},
 		{func(p *channelStats) { p.singleEvent, p.chats = 3, 3 }, func(p *channelStats) { p.singleEvent, p.chats = 4, 4 }, "all 4 chats have only one event"},
 		{func(p *channelStats) { p.users, p.chats = 1, 3 }, func(p *channelStats) { p.users, p.chats = 1, 4 }, "all 4 chats have the same user"},
-		{func(p *channelStats) { p.accepted, p.requests = 5, 1 }, func(p *channelStats) { p.accepted = 1 }, "found 1 accepted handover but"},
 		{func(p *channelStats) { p.reusedIDs, p.messages = 25, 100 }, func(p *channelStats) { p.reusedIDs, p.messages = 26, 100 }, "26 of 100 messages reuse"},
 		{func(p *channelStats) { p.reusedIDs, p.messages = 3, 3 }, func(p *channelStats) { p.reusedIDs, p.messages = 4, 4 }, "4 of 4 messages reuse"},
 		{func(p *channelStats) { p.csatRatings, p.maxScore = 19, 4 }, func(p *channelStats) { p.csatRatings, p.maxScore = 20, 4 }, "none of the 20 CSAT ratings is above 4"},
@@ -96,7 +95,7 @@ func TestEventsAddUpInChannelStats(t *testing.T) {
 	explainer.End()
 	one := func(value string) distinctValues { return distinctValues{1, map[string]struct{}{value: {}}} }
 	require.Equal(t, []*channelStats{{
-		bot: "shop", channel: "web", events: 12, ignored: 1, duplicates: 1, directMessages: 3, userMessages: 1, replies: 1, botMessages: 2, requests: 1, accepted: 1, messages: 3,
+		bot: "shop", channel: "web", events: 12, ignored: 1, duplicates: 1, directMessages: 3, userMessages: 1, replies: 1, botMessages: 2, requests: 1, messages: 3,
 		idleTimeout: 30 * time.Minute, answered: 1, ratings: 1, replacedCSAT: 2,
 		handoverTopics: map[string]int{"returns": 1}, otherTopics: map[string]int{},
 		csatRatings: 2, maxScore: 4, users: 1, chats: 1, outcomes: [len(channelStats{}.outcomes)]int{session.Escalated: 1}, timed: 12, clamped: 1, tooOld: 1,
