@@ -25,7 +25,7 @@ type deskSetUp struct {
 	helpDesk
 	timeout string // chats.operator_timeout
 
-	warning string // a pattern for every warning, from the channel on
+	warning string // a pattern for every warning, from the channel on; empty if only the guide has the advice
 	mapping string // follows the advice; %s is the usual mapping
 }
 
@@ -71,7 +71,6 @@ var miscountedDesks = []deskSetUp{
 			c.accept()
 			c.end("solved")
 		}},
-		warning: `(web|whatsapp), the request came just after chat.ended.* do not send chat.ended`,
 		mapping: `select(.reason != "handover") | %s`,
 	},
 }
