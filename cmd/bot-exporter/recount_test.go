@@ -113,9 +113,13 @@ func (in *installation) isIdle() bool {
 }
 
 // pastReport returns the rows of each day that had ended before the last stored message.
-func (in *installation) pastReport() (rows []string) {
-	for day := 2; day <= recountedDays; day++ {
-		date := today.UTC().AddDate(0, 0, -day).Format(time.DateOnly)
+func (in *installation) pastReport() []string {
+	return in.dailyReports(today.UTC().AddDate(0, 0, -recountedDays), today.UTC().AddDate(0, 0, -2))
+}
+
+func (in *installation) dailyReports(first, last time.Time) (rows []string) {
+	for day := first; !day.After(last); day = day.AddDate(0, 0, 1) {
+		date := day.Format(time.DateOnly)
 		records, err := csv.NewReader(strings.NewReader(in.page("/report?format=csv&from=" + date + "&to=" + date))).ReadAll()
 		require.NoError(in.t, err)
 		for _, record := range records {
