@@ -14,8 +14,9 @@ chats:
   idle_timeout: 30m
   # Idle timeouts for individual channels. Your entries are merged with the defaults. Channel names
   # are case-insensitive, but an exact match takes precedence.
-  idle_timeouts: {email: 1d, facebook: 1d, facebookpage: 1d, instagram: 1d, line: 1d, messenger: 1d, rcs: 1d, sms: 1d, telegram: 1d, twiliosms: 1d, viber: 1d, voice: 2h, web: 30m, wechat: 1d, whatsapp: 1d}
-  # Minimum idle timeout of a chat after the user has asked for a human agent to take over.
+  idle_timeouts: {email: 3d, facebook: 1d, facebookpage: 1d, instagram: 1d, line: 1d, messenger: 1d, rcs: 1d, sms: 1d, telegram: 1d, twiliosms: 1d, viber: 1d, voice: 2h, web: 30m, wechat: 1d, whatsapp: 1d}
+  # Minimum idle timeout of a chat after the user has asked for a human agent to take over. Later
+  # answers still count for a week, so it need not cover the hours in which the help desk is closed.
   operator_timeout: 4h
   # Channels on which only the user's activity keeps a chat open, typically messaging apps. Channel
   # names are case-insensitive.
