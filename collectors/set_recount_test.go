@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
 // fallbackDays sends 240 chats a day, of which the given number in every ten has a fallback.
@@ -173,4 +175,15 @@ func (r *baselineRun) unansweredChatsUntilIncident(t *testing.T) (chats int) {
 		chats++
 	}
 	return chats
+}
+
+func TestTimeoutOfEmailMattersOnlyOnceItIsUsed(t *testing.T) {
+	set := New(Defaults())
+	for i, c := range []struct {
+		channel string
+		want    time.Duration
+	}{{"web", day}, {"Email", 3 * day}} {
+		set.Apply(int64(i+1), &event.Event{Kind: event.Custom, Bot: "shop", Channel: c.channel, Key: "ping"}, nil)
+		require.Equal(t, c.want, set.SettingsInUse().LongestTimeout(), c.channel)
+	}
 }

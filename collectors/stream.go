@@ -20,6 +20,8 @@ var (
 	EventsIgnored = metric.StreamCounter("bot_events_ignored_total",
 		"Number of test events, messages for which the mapping yielded nothing, and help desk or survey events of unknown chats, by reason.",
 		metric.EnumLabel[ignoreReason]("reason"))
+	EventsWaiting = metric.StreamGauge("bot_events_waiting",
+		"Number of help desk or survey events that wait for their chat. They are counted when it arrives, or ignored after seven days.")
 	EventsClamped = metric.StreamCounter("bot_events_clamped_total",
 		"Number of events whose timestamp was too far in the past or future. They were counted at the time when NATS stored "+
 			"them.",
@@ -27,7 +29,7 @@ var (
 	ClockDoubted = metric.StreamCounter("bot_events_clock_doubted_total",
 		"Number of stream messages whose NATS timestamp was ignored because it jumped ahead by more than time.max_jump.")
 	EventDelay = metric.Histogram("bot_event_delay_seconds",
-		"Time from an event's timestamp until NATS stored the event.",
+		"Time from an event's timestamp until NATS stored the event. Transcripts of whole conversations are left out.",
 		[]float64{0.1, 1, 10, 60, 300, 1800, 3600, 21600, 86400})
 	LastEvent = metric.Gauge("bot_last_event_timestamp_seconds",
 		"Unix time at which NATS stored the latest counted event for this bot and channel.")
@@ -116,9 +118,13 @@ func newStream(d deps) *Module {
 	clamped := metric.NewCounterVec1[session.Clamp](EventsClamped, d.pairs)
 	delay := metric.NewHistogramVec(EventDelay, d.pairs)
 	ignored := s.ignored.Part(ignoredTest) // the rest is saved in ignoredSection
+	d.sessions.OnDroppedStrays(func() { s.ignored.Inc(0, ignoredUnknownChat) })
+	waiting := metric.NewGaugeFunc(EventsWaiting, d.pairs, func(dst []float64, _ int64) []float64 {
+		return append(dst, float64(d.sessions.WaitingStrays()))
+	})
 	return &Module{
 		Name: streamModule, Title: "Stream",
-		families: []metric.Family{events, s.rejected, s.duplicates, ignored, clamped, s.doubted, delay, s.last, s.lost, d.overflow},
+		families: []metric.Family{events, s.rejected, s.duplicates, ignored, waiting, clamped, s.doubted, delay, s.last, s.lost, d.overflow},
 		kinds:    event.Kinds(),
 		count: func(f *session.Fact) {
 			events.Inc(0, f.Kind)
@@ -126,7 +132,7 @@ func newStream(d deps) *Module {
 				s.last.Observe(f.Pair, f.Stored)
 			}
 			clamped.Inc(0, f.Clamped)
-			if f.HasTime && f.Clamped == session.Unclamped {
+			if f.HasTime && f.Clamped == session.Unclamped && !f.InTranscript {
 				delay.ObserveNanos(f.Pair, max(0, f.Stored-f.At))
 			}
 		},
@@ -139,3 +145,6 @@ func newStream(d deps) *Module {
 func (s *Set) HasValidEvents() bool {
 	return s.pairs.Len() > 0 || s.stream.ignored.Value(0, ignoredTest) > 0
 }
+
+// WaitingEvents returns the value of EventsWaiting.
+func (s *Set) WaitingEvents() uint64 { return s.sessions.WaitingStrays() }

@@ -53,10 +53,12 @@ type Event struct {
 	Untimed bool
 
 	// These fields are set only for the results of a mapping, and are not part of the schema.
-	Mapped    bool      // the event may inherit Bot, Channel and its user; a mapped tick is a message that the mapping has ignored
-	Ambiguous bool      // Bot was inherited, although several bots used the chat ID at the same time
-	Stray     bool      // a help desk's or a survey tool's event whose chat ID is unknown; it is ignored instead of rejected
-	UserKey   [2]uint64 // keyed hash of the user that an event of a chat has named or inherited; User stays empty if it was inherited
+	Mapped       bool      // the event may inherit Bot, Channel and its user; a mapped tick is a message that the mapping has ignored
+	Ambiguous    bool      // Bot was inherited, although several bots used the chat ID at the same time
+	Stray        bool      // a help desk's or a survey tool's event whose chat ID is unknown; it waits or is ignored instead of being rejected
+	InTranscript bool      // the message holds a whole conversation, so the event may be much older without being late
+	Alias        string    // a second ID of the chat, with AliasPrefix
+	UserKey      [2]uint64 // keyed hash of the user that an event of a chat has named or inherited; User stays empty if it was inherited
 
 	Input   Input
 	Cause   Cause // HandoverRequested: CauseAbsent if the event names no cause

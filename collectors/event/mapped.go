@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"slices"
+	"strings"
 )
 
 // The fields that a mapped event can inherit from its chat.
@@ -25,6 +26,13 @@ var mappedPlans = func() (relaxed [numKinds][]step) {
 	}
 	return relaxed
 }()
+
+// AliasPrefix distinguishes the second IDs of chats, such as ticket numbers, from chat IDs. An event that names only the second ID
+// has it as its Chat, until the exporter finds the chat.
+const AliasPrefix = "alias:"
+
+// HasOnlyAlias reports whether a mapped event names its chat only by a second ID.
+func (e *Event) HasOnlyAlias() bool { return e.Mapped && strings.HasPrefix(e.Chat, AliasPrefix) }
 
 // LacksBotOrChannel reports whether Bot or Channel is empty.
 func (e *Event) LacksBotOrChannel() bool { return e.Bot == "" || e.Channel == "" }

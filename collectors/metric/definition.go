@@ -116,6 +116,9 @@ func StreamCounter(name, help string, labels ...Label) *Def {
 	return &Def{Name: name, Help: help, Type: TypeCounter, Labels: labels}
 }
 
+// StreamGauge is like StreamCounter, but defines a gauge.
+func StreamGauge(name, help string) *Def { return &Def{Name: name, Help: help, Type: TypeGauge} }
+
 func perPair(labels []Label) []Label { return append([]Label{Bot, Channel}, labels...) }
 
 // extraLabels returns the labels other than bot and channel.

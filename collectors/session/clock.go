@@ -104,7 +104,7 @@ func (t *State) advance(now, dayClock int64) *Fact {
 	expire(&t.ended, t.clock-reorderWindow-1)
 	expire(&t.endings, t.clock-longPause)
 	expire(&t.cases, t.clock-t.caseRetention)
-	expire(&t.strays, t.clock-caseWindow)
+	t.strays.expire(t.clock-caseWindow, t.cfg.MaxChats)
 	if !t.chats.anyDue(t.clock) && !t.days.due(dayClock) && !t.users.due(t.clock) {
 		return nil
 	}

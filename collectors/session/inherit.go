@@ -19,12 +19,14 @@ func (t *State) Inherit(e *event.Event, now int64) {
 	if e.Chat == "" {
 		return
 	}
-	id := t.hash.hash('o', e.Chat).Hi
+	t.resolveAlias(e, now)
+	t.linkAlias(e, now)
+	id := t.originKey(e.Chat)
 	list := slices.DeleteFunc(t.origins.get(id), func(o origin) bool {
 		// A takeover request can have kept the chat open for longer.
 		return now-o.closes >= int64(t.cfg.OperatorTimeout+t.cfg.FeedbackWindow)
 	})
-	i := slices.IndexFunc(list, func(o origin) bool { return o.names.Value().fit(e) })
+	i := chooseOrigin(list, e, now)
 	if i < 0 {
 		created, ok := t.newOrigin(e)
 		if !ok {
@@ -50,7 +52,39 @@ func (t *State) Inherit(e *event.Event, now int64) {
 		o = &list[0]
 	}
 	o.closes = t.closingTime(e, o, now)
+	o.expectAgent(e.Kind, now)
 	t.origins.put(id, list, now, t.cfg.MaxMessages)
+}
+
+// originKey returns the key of a chat ID or an alias in the tables that know neither bots nor channels.
+func (t *State) originKey(id string) uint64 { return t.hash.hash('o', id).Hi }
+
+// chooseOrigin returns the index of the chat that an event belongs to, or -1. That is the latest chat that fits. A human agent's
+// event, however, belongs to the chat that waits for it, even if the user has since written on another channel.
+func chooseOrigin(list []origin, e *event.Event, now int64) int {
+	best := -1
+	for i := range list {
+		if !list[i].names.Value().fit(e) {
+			continue
+		}
+		if !isByAgent(e.Kind) {
+			return i
+		}
+		if best < 0 || list[i].awaitsAgent > max(now, list[best].awaitsAgent) {
+			best = i
+		}
+	}
+	return best
+}
+
+// expectAgent updates awaitsAgent after an event.
+func (o *origin) expectAgent(kind event.Kind, now int64) {
+	switch {
+	case kind == event.HandoverRequested:
+		o.awaitsAgent = now + caseWindow
+	case isByAgent(kind):
+		o.awaitsAgent = now + longPause
+	}
 }
 
 // newOrigin returns the origin of a chat that the table lacks. Such a chat can still be open, if it began before an upgrade or if the

@@ -17,11 +17,12 @@ const maxChatsPerID = 128
 
 // origin holds the values that mapped events can inherit from a chat.
 type origin struct {
-	names    unique.Handle[pairNames]
-	user     table.Key // zero if unknown
-	closes   int64     // stream time at which the chat times out or has ended, or of a later event such as a rating
-	overlaps bool      // another bot's chat with the same ID was open at the same time
-	isTest   bool      // the chat began with a test event, and its complete events have been tests since
+	names       unique.Handle[pairNames]
+	user        table.Key // zero if unknown
+	closes      int64     // stream time at which the chat times out or has ended, or of a later event such as a rating
+	awaitsAgent int64     // stream time until which a human agent is expected in the chat
+	overlaps    bool      // another bot's chat with the same ID was open at the same time
+	isTest      bool      // the chat began with a test event, and its complete events have been tests since
 }
 
 func (o *origin) bot() string { return o.names.Value().bot }
@@ -43,6 +44,7 @@ type origins struct {
 	byID    table.LRU[chatsOfID]
 	count   int // the number of chats
 	scratch []origin
+	aliases table.LRU[alias] // keyed by a hash of the alias
 }
 
 // chatsOfID lists the chats that share an ID. Most IDs have only one chat, which needs no allocation.
@@ -70,7 +72,6 @@ func (o *origins) get(id uint64) []origin {
 
 // put replaces the chats with an ID, and evicts the least recently used IDs if there are then more chats than the limit.
 func (o *origins) put(id uint64, list []origin, now int64, limit int) {
-	const keepValue = -1 // as the expiry cutoff
 	o.replace(o.byID.Touch(id, now, keepValue), list[:min(len(list), maxChatsPerID)])
 	for o.count > limit {
 		o.dropOldest()
@@ -105,6 +106,7 @@ func (o *origins) expire(until int64) {
 	for n := 0; n < maxExpiredPerCall && o.byID.Len() > 0 && o.byID.Oldest() <= until; n++ {
 		o.dropOldest()
 	}
+	expire(&o.aliases, until)
 }
 
 // idsByUser returns the keys of the entries that refer to each user.
@@ -131,7 +133,8 @@ func (o *origins) eraseUser(id uint64, user table.Key) {
 
 // freeze takes a snapshot and returns a function that writes it.
 func (o *origins) freeze() func(*codec.Writer) {
-	return o.byID.Freeze(func(w *codec.Writer, chats *chatsOfID) {
+	aliases := o.aliases.Freeze(putAlias)
+	byID := o.byID.Freeze(func(w *codec.Writer, chats *chatsOfID) {
 		list := chats.appendTo(make([]origin, 0, 1))
 		w.Uint(uint64(len(list)))
 		for _, chat := range list {
@@ -142,12 +145,18 @@ func (o *origins) freeze() func(*codec.Writer) {
 			w.Int(chat.closes)
 			w.Bool(chat.overlaps)
 			w.Bool(chat.isTest)
+			w.Int(chat.awaitsAgent)
 		}
 	})
+	return func(w *codec.Writer) {
+		byID(w)
+		aliases(w)
+	}
 }
 
 // load restores the output of freeze.
 func (o *origins) load(r *codec.Reader) {
+	isCurrent := r.Version >= 6
 	var list []origin
 	o.byID.Restore(r, func(r *codec.Reader, chats *chatsOfID) {
 		n := r.Uint()
@@ -163,8 +172,14 @@ func (o *origins) load(r *codec.Reader) {
 			chat.closes = r.Int()
 			chat.overlaps = r.Bool()
 			chat.isTest = r.Bool()
+			if isCurrent {
+				chat.awaitsAgent = r.Int()
+			}
 			list = append(list, chat)
 		}
 		o.replace(chats, list)
 	})
+	if isCurrent {
+		o.aliases.Restore(r, getAlias)
+	}
 }

@@ -223,8 +223,8 @@ func (c *comparison) objection(day Range) Reason {
 	return ""
 }
 
-// countedIgnored reports whether the replay may have counted duplicates or tests that only earlier messages reveal, in the chats
-// that close on a day.
+// countedIgnored reports whether the replay may have counted duplicates, tests or replies to the help desk that only earlier messages
+// reveal, in the chats that close on a day.
 func (c *comparison) countedIgnored(day Range) bool {
 	day.From -= int64(c.Settings.LongestTimeout())
 	stored := c.stored.during(day)
@@ -233,7 +233,8 @@ func (c *comparison) countedIgnored(day Range) bool {
 	if hasOtherDuplicates && c.lacksMessagesWithin(day, int64(c.Settings.DedupWindow)) {
 		return true
 	}
-	return stored[ignoredTests] > replayed[ignoredTests] && c.lacksMessagesWithin(day, int64(c.Settings.OriginRetention()))
+	hasMissedSome := stored[ignoredTests] > replayed[ignoredTests] || stored[casesSeries] > replayed[casesSeries]
+	return hasMissedSome && c.lacksMessagesWithin(day, int64(c.Settings.OriginRetention()))
 }
 
 // droppedEvents reports whether the replay has dropped events of chats that it does not know, and that may close on a day. A

@@ -54,6 +54,23 @@ func (c *messageCounts) moveTo(day *Day, step Step) {
 	*c = (*c)[:0]
 }
 
+// casesSeries is the name under which a Day has the number of chats that opened in a case, and so depend on the previous week.
+const casesSeries = "chats_in_cases"
+
+// readHelpDesk adds the changes of casesSeries to a step of the day. It also adds the events that wait for their chat to the ignored
+// events, so that a replay has an outcome for each message in the same step, as the days of releases up to 0.12.0 do.
+func (r *metricReader) readHelpDesk(day *Day, step Step) {
+	waiting := r.set.WaitingEvents()
+	if waiting != r.waiting {
+		day.addChange(ofUnknownChats, whole, step, int64(waiting)-int64(r.waiting))
+	}
+	if r.cases > 0 {
+		day.addChange(casesSeries, whole, step, r.cases)
+	}
+	r.waiting = waiting
+	r.cases = 0
+}
+
 // addChange adds a point for a series that the day may already have, because the encoding merges series of the same name.
 func (d *Day) addChange(series string, f Field, step Step, n int64) {
 	d.Changes = append(d.Changes, Point{seriesCell(len(d.Series), f), step, n})

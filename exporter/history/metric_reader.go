@@ -66,6 +66,8 @@ type metricReader struct {
 	removals uint64
 	families []followedFamily
 	messages messageCounts // since the last read
+	waiting  uint64        // the last value of collectors.EventsWaiting
+	cases    int64         // since the last read; see casesSeries
 
 	scalars   []float64 // buffer
 	histogram metric.HistogramValue
@@ -110,6 +112,8 @@ func newMetricReader(set *collectors.Set, day *Day) *metricReader {
 
 func (r *metricReader) clone() *metricReader {
 	c := &metricReader{set: r.set, removals: r.removals, families: slices.Clone(r.families), messages: slices.Clone(r.messages)}
+	c.waiting = r.waiting
+	c.cases = r.cases
 	for i := range c.families {
 		c.families[i].series = slices.Clone(c.families[i].series)
 	}
@@ -161,6 +165,7 @@ func (r *metricReader) read(day *Day, step Step, at int64) {
 		r.readFamily(&r.families[i], day, step, at)
 	}
 	r.messages.moveTo(day, step)
+	r.readHelpDesk(day, step)
 }
 
 // readLevels is a faster form of read for the case that only time has passed.

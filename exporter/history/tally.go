@@ -17,7 +17,7 @@ var outcomes = []string{
 }
 
 // compared lists the metrics of a tally.
-var compared = append([]string{messagesSeries, collectors.Messages.Name, collectors.LabelOverflow.Name}, outcomes...)
+var compared = append([]string{messagesSeries, casesSeries, collectors.Messages.Name, collectors.LabelOverflow.Name}, outcomes...)
 
 // The names under which a tally has the visits and the badly rated chats.
 const (

@@ -41,8 +41,11 @@ func appendConverted(dst []byte, name string, value any) []byte {
 	}
 	switch fieldTypes[name] {
 	case event.TypeName, event.TypeText:
-		if name == "chat" || name == "user" || name == "message" {
-			text = event.ShortenID(text)
+		switch name {
+		case "chat", "user", "message":
+			text = event.ShortenID(idText(value))
+		case "bot", "segment", "id":
+			text = idText(value)
 		}
 		return appendString(dst, text)
 	case event.TypeScore, event.TypeScale, event.TypeTokens, event.TypeSeconds, event.TypeCost, event.TypeGrade:
@@ -112,10 +115,21 @@ func scalarText(value any) (string, bool) {
 	return "", false
 }
 
-// appendAsText appends a string or a number as a JSON string, and any other value as an empty string.
-func appendAsText(dst []byte, value any) []byte {
+// idText is like scalarText, but gives a whole number the same text however it is written, such as 801, 801.0 or 8.01e2.
+func idText(value any) string {
 	text, _ := scalarText(value)
-	return appendString(dst, text)
+	if _, isNumber := value.(json.Number); !isNumber || !strings.ContainsAny(text, ".eE") {
+		return text
+	}
+	if whole, fraction, _ := strings.Cut(text, "."); fraction != "" && strings.Trim(fraction, "0") == "" {
+		return whole
+	}
+	const maxExact = 1 << 53
+	n, err := strconv.ParseFloat(text, 64)
+	if err == nil && strings.ContainsAny(text, "eE") && n == math.Trunc(n) && math.Abs(n) < maxExact {
+		return strconv.FormatFloat(n, 'f', -1, 64)
+	}
+	return text
 }
 
 // appendUnchanged appends a value as JSON. It leaves out the content of objects and arrays, which no field accepts and which may be

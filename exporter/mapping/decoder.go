@@ -66,7 +66,7 @@ func (d *Decoder) Decode(m *stream.Message) []Result {
 			continue
 		}
 		d.decodeEvent(nil, out.Payload)
-		out.SetID(&d.results[len(d.results)-1].Event)
+		out.Complete(&d.results[len(d.results)-1].Event)
 	}
 	if len(outputs) == 0 {
 		d.add().Event = event.Event{Mapped: true}

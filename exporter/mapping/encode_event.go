@@ -1,6 +1,7 @@
 package mapping
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +14,9 @@ import (
 
 // source is the source attribute of all mapped events. The NATS bridge uses the same value.
 const source = "/nats"
+
+// aliasField holds a second ID of the chat. Only a mapping can set it.
+const aliasField = "alias"
 
 // agentPrefix starts the flat names of the fields in the object agent, such as agent.id.
 const agentPrefix = "agent."
@@ -31,6 +35,14 @@ func newEncoder(typePrefix string) encoder {
 
 // encode appends an output to e.text. The argument index is the number of earlier outputs for the message.
 func (e *encoder) encode(fields map[string]any, m *stream.Message, index int) (out Output) {
+	out.alias = aliasOf(fields)
+	if out.alias != "" && isAbsent(fields["chat"]) {
+		fields = maps.Clone(fields) // The object may be a constant of the program.
+		fields["chat"] = out.alias
+		out.alias = ""
+	}
+	out.chat, _ = scalarText(fields["chat"])
+	out.kind, _ = fields["type"].(string)
 	start := len(e.text)
 	e.text = append(e.text, `{"specversion":"1.0","source":"`+source+`","id":`...)
 	out.localID = e.appendID(fields, m, index)
@@ -47,6 +59,18 @@ func (e *encoder) encode(fields map[string]any, m *stream.Message, index int) (o
 	return out
 }
 
+// aliasOf returns the value of event.Event.Alias for an output.
+func aliasOf(fields map[string]any) string {
+	id := event.Normalize(idText(fields[aliasField]))
+	if id == "" {
+		return ""
+	}
+	if len(event.AliasPrefix+id) > event.MaxName {
+		id = event.ShortenID(event.AliasPrefix + id)
+	}
+	return event.AliasPrefix + id
+}
+
 // appendID appends an ID that is the same whenever the event is read. If the program has set the field id, it returns the local ID.
 func (e *encoder) appendID(fields map[string]any, m *stream.Message, index int) (local string) {
 	own := fields["id"]
@@ -59,10 +83,10 @@ func (e *encoder) appendID(fields map[string]any, m *stream.Message, index int) 
 		// A bot's own ID may be unique only within a chat and an event type.
 		start := len(e.text)
 		for _, name := range [...]string{"chat", "type", "id"} {
-			e.text = appendAsText(e.text, fields[name])
+			e.text = appendString(e.text, idText(fields[name]))
 		}
 		local = string(e.text[start:])
-		bot, _ := scalarText(fields["bot"])
+		bot := idText(fields["bot"])
 		channel, _ := scalarText(fields["channel"])
 		e.text = event.AppendMappedID(append(e.text[:start], '"'), bot, channel, local)
 		e.text = append(e.text, '"')
@@ -99,7 +123,7 @@ func (e *encoder) appendData(fields map[string]any) {
 	e.names = e.names[:0]
 	for name, value := range fields {
 		switch {
-		case name == "id" || name == "type" || name == "time" || name == event.VersionAttribute:
+		case name == "id" || name == "type" || name == "time" || name == event.VersionAttribute || name == aliasField:
 		case strings.HasPrefix(name, agentPrefix) || name == "agent" && isObject(value):
 			hasAgent = true
 		default:

@@ -271,7 +271,7 @@ func TestRememberedChatsHaveALimitAndExpire(t *testing.T) {
 	}
 	assert.Equal(t, "ignored", c.say("1h csat.submitted chat=1"))
 	assert.Equal(t, "shop web", c.say("0s csat.submitted chat=2"))
-	c.say("240h custom bot=shop channel=web chat=")
+	c.say("245h custom bot=shop channel=web chat=")
 	assert.Nil(t, c.origins())
 }
 
@@ -341,7 +341,7 @@ func TestIgnoredMessagesAreCountedInAnOptionalSection(t *testing.T) {
 	assert.True(t, c.set.HasValidEvents())
 	before := required()
 	c.apply(0, fields{})
-	c.say("0s message.operator chat=8")
+	c.say("0s chat.ended chat=8")
 	assert.Equal(t, before, required())
 	c.restart()
 	assert.Equal(t, 1, c.total(`bot_events_ignored_total{reason="unknown_chat"}`))

@@ -26,10 +26,15 @@ type Output struct {
 	UnreadableTime bool     // the field time was left out, because it is not a time
 	HasOwnID       bool     // the program has set the field id
 	localID        string   // see event.AppendMappedID
+	alias          string   // see event.Event
+	inTranscript   bool     // see event.Event
+	chat, kind     string   // the fields chat and type
 }
 
-// SetID gives the event that was decoded from the payload the ID by which it is deduplicated.
-func (out *Output) SetID(e *event.Event) {
+// Complete gives the event that was decoded from the payload the ID by which it is deduplicated, and the fields that the schema lacks.
+func (out *Output) Complete(e *event.Event) {
+	e.Alias = out.alias
+	e.InTranscript = out.inTranscript
 	switch {
 	case !out.HasOwnID:
 		e.ID = "" // A position cannot repeat, so deduplication need not spend memory on it.
@@ -73,6 +78,7 @@ func (t *Translator) Translate(m *stream.Message) []Output {
 		t.encoder.text = t.encoder.text[:t.start]
 		t.outputs = append(t.outputs[:0], Output{Failure: failure})
 	}
+	markTranscripts(t.outputs)
 	return t.outputs
 }
 

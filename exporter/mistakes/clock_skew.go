@@ -67,7 +67,7 @@ func (d *Detector) checkClock(e *event.Event, stored int64, past, future time.Du
 	}
 	age := time.Unix(0, stored).Sub(time.Unix(0, e.Time)) // Sub saturates instead of overflowing
 	outOfBounds := age > past || age < -future
-	if !outOfBounds && age < lateThreshold {
+	if !outOfBounds && (age < lateThreshold || e.InTranscript) {
 		skew.add(0, stored)
 		if skew.warned {
 			d.updateClockWarning(skew)

@@ -41,7 +41,7 @@ func NewDetector(log *slog.Logger) *Detector {
 
 // Observe examines an event that was counted with the given settings. It does not retain its arguments.
 func (d *Detector) Observe(e *event.Event, misnamed []event.Misnamed, stored int64, cfg *session.Config) {
-	d.checkClock(e, stored, cfg.MaxPast, cfg.MaxFuture)
+	d.checkClock(e, stored, cfg.MaxAge(e), cfg.MaxFuture)
 	d.checkFields(e, misnamed, stored)
 	if e.Kind == event.MessageUser {
 		d.checkDoubleCounting(e, stored)

@@ -87,7 +87,7 @@ func (j *job) replayFrom(ctx context.Context, from int64, before history.Reason)
 		return nil, history.Plan{}, err
 	}
 	correction := history.Correction{
-		Range: history.Range{From: from - 1, To: j.until()}, Settings: &r.input.Config.KPIs.Session, Before: before,
+		Range: history.Range{From: from - 1, To: j.until()}, Settings: r.set.SettingsInUse(), Before: before,
 		Recount: j.recount.Status.Recount, KeepsUsers: j.keepsUsers, IsRequested: j.isRequested,
 	}
 	correction.Days, correction.Chats = r.endRecording()
@@ -142,7 +142,7 @@ func (j *job) comparableFrom(r *replay, plan history.Plan) int64 {
 	case !r.isLate:
 		return 0
 	case j.correctsMapping() && plan.Replaced == 0 && plan.DoubtUntil == 0: // a short stream is better than a wrong mapping
-		return r.from + int64(r.input.Config.KPIs.Session.LongestTimeout())
+		return r.from + int64(r.set.SettingsInUse().LongestTimeout())
 	}
 	return max(r.from, plan.RefusedUntil)
 }

@@ -53,6 +53,10 @@ func TestDayThatDependsOnExpiredMessagesIsKept(t *testing.T) {
 			s.add(1.505, "short-1", "csat.submitted", `,"score":5`)
 			s.add(7.2, "short-1", "csat.submitted", `,"score":1`)
 		}, append(daysFrom(0, 5), 7)},
+		"reply to the help desk": {func(s *script) {
+			s.add(1.502, "short-1", "message.operator", "")
+			s.add(7.2, "short-1", "message.user", "")
+		}, append(daysFrom(0, 5), 7, 8)},
 		"late rating of a test": {func(s *script) {
 			s.add(1.6, "trial", "chat.started", `,"env":"test"`)
 			s.add(7.2, "trial", "csat.submitted", `,"score":1`)

@@ -97,7 +97,7 @@ func (c *checker) checkForeign(where position, m *stream.Message) {
 		}
 		message := eventfile.Message{Stored: m.Time, Payload: out.Payload}
 		if isValid(findings) {
-			out.SetID(&e)
+			out.Complete(&e)
 			var skip bool
 			findings, skip = c.inherit(where, message, &e, findings)
 			t.start = cmp.Or(t.start, t.unknown.now)

@@ -17,7 +17,7 @@ func mustInherit(results []mapping.Result) bool {
 	return slices.ContainsFunc(results, func(r mapping.Result) bool {
 		missing := r.Event.Incomplete()
 		lacksUser := r.Event.Mapped && r.Event.LacksUser()
-		return r.Reject == nil && (lacksUser || missing != nil && missing.NotInherited)
+		return r.Reject == nil && (lacksUser || r.Event.HasOnlyAlias() || missing != nil && missing.NotInherited)
 	})
 }
 

@@ -54,11 +54,14 @@ func (s *eventSorter) add(stored int64, e *event.Event, reject *event.Reject) er
 	return s.sorter.Add(spool.Key{stored, int64(s.sorter.Len())}, s.record)
 }
 
-// encodeEvent sets s.record. A mapped event has a prefix with its ID, which the decoder would refuse if it is empty or long.
+// encodeEvent sets s.record. A mapped event has a prefix with the fields that the schema lacks, and with its ID, which the
+// decoder would refuse if it is empty or long.
 func (s *eventSorter) encodeEvent(stored int64, e *event.Event) {
 	s.prefix.Reset()
 	if s.inheritance != nil {
 		s.prefix.String(e.ID)
+		s.prefix.String(e.Alias)
+		s.prefix.Bool(e.InTranscript)
 		s.inheritance.save(&s.prefix, stored, *e)
 		e.ID = "-"
 	}
@@ -76,6 +79,8 @@ func (s *eventSorter) decodeEvent(decoder *event.Decoder, stored int64, record [
 	}
 	prefix := codec.NewReader(rest[:length])
 	e.ID = prefix.String()
+	e.Alias = prefix.String()
+	e.InTranscript = prefix.Bool()
 	s.inheritance.complete(prefix, stored, e)
 	return prefix.Close()
 }

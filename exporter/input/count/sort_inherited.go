@@ -19,6 +19,7 @@ func newSortedInheritance(cfg collectors.Config) *sortedInheritance {
 // save writes the values that the next event of the file inherits.
 func (s *sortedInheritance) save(w *codec.Writer, stored int64, e event.Event) {
 	s.inFileOrder.Inherit(stored, &e)
+	w.String(e.Chat)
 	w.String(e.Bot)
 	w.String(e.Channel)
 	w.String(e.Env)
@@ -28,11 +29,15 @@ func (s *sortedInheritance) save(w *codec.Writer, stored int64, e event.Event) {
 
 // complete completes the next sorted event. It uses the output of save only for the values that no earlier event has.
 func (s *sortedInheritance) complete(r *codec.Reader, stored int64, e *event.Event) {
+	chat := r.String()
 	bot := r.String()
 	channel := r.String()
 	env := r.String()
 	user := [2]uint64{r.Word(), r.Word()}
 	s.inTimeOrder.Inherit(stored, e)
+	if e.HasOnlyAlias() {
+		e.Chat = chat
+	}
 	if e.LacksBotOrChannel() && bot != "" && channel != "" {
 		e.Inherit(bot, channel)
 		e.Env = env
