@@ -114,3 +114,17 @@ func (s *subject) thresholdApplies(now int64) bool {
 	count, failures := s.Sum(from, now)
 	return failures-untested-spare > l.Threshold.Value*(count-untested)
 }
+
+// lacksAnsweredChats reports whether a rate of closed chats is too high only because the answered chats have yet to time out, as in
+// the first days of an email channel. The open chats stand in for them, and cover at most one idle timeout.
+func (p *profiles) lacksAnsweredChats(s *subject, now int64) bool {
+	isEarly := now < s.start+int64(s.Delay) || s.SkipsOpenChats(now)
+	if s.Delay <= baseline.UnansweredDelay || !isEarly {
+		return false
+	}
+	threshold := s.learner.Threshold
+	open := p.sessions.OpenChats(nil, now)[s.pair]
+	perWindow := open * threshold.Window.Hours() / s.Delay.Hours()
+	_, failures := s.Sum(now-int64(threshold.Window), now)
+	return failures < threshold.Value*perWindow
+}

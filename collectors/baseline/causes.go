@@ -42,6 +42,10 @@ func (s *Subject) explain(minute int64) {
 	}
 }
 
+// UnansweredDelay is the longest time for which a chat on a messenger stays open if its user waits for an answer. By email, such
+// chats close two days before the others.
+const UnansweredDelay = 24 * time.Hour
+
 // hasCause reports whether an incident of the subject has a cause whose aftermath lasted until after the given minute.
 func (s *Subject) hasCause(effect *incident, minute int64) bool {
 	aftermath := int64(s.spec.Aftermath / time.Minute)
@@ -53,8 +57,8 @@ func (s *Subject) hasCause(effect *incident, minute int64) bool {
 		}
 		// A chat that the bot ends shows the cause at once, and an idle chat shows it after the delay. A problem that begins
 		// in between is a new one.
-		delay := int64(max(s.Delay-other.Delay, 0) / time.Minute)
-		explains := func(cause *incident) bool {
+		delay := max(s.Delay-other.Delay, 0)
+		explainsAfter := func(cause *incident, delay int64) bool {
 			delayed := *cause
 			delayed.since += delay
 			showsLate := cause.wasOpenSince(minute-delay-aftermath) && max(minute, effect.opened) >= delayed.since
@@ -66,6 +70,9 @@ func (s *Subject) hasCause(effect *incident, minute int64) bool {
 				return false
 			}
 			return beganLate || s.spec.mayResultFrom(effect, cause) || kpi == s.Whole && effect.isPartOf(cause)
+		}
+		explains := func(cause *incident) bool {
+			return explainsAfter(cause, int64(delay/time.Minute)) || explainsAfter(cause, int64(min(delay, UnansweredDelay)/time.Minute))
 		}
 		for i := range other.worsenings {
 			if explains(&other.worsenings[i].incident) {

@@ -78,6 +78,9 @@ func (s *Subject) adoptHoursAfter(other *Subject, first int64) {
 	p.dropEmptyDays()
 }
 
+// SkipsOpenChats reports whether [Subject.SkipOpenChats] is in effect.
+func (s *Subject) SkipsOpenChats(at int64) bool { return minuteOf(at) < s.judged }
+
 // SkipOpenChats ignores the outcomes of the chats that may have been open at the given time, because they have been counted
 // partly with other rules. It has no effect unless the subject observes closed chats.
 func (s *Subject) SkipOpenChats(at int64) {

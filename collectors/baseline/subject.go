@@ -64,7 +64,7 @@ func (s *Subject) Totals() Totals { return s.profile.Totals() }
 
 // Observe adds observations, as [Profile.Observe] does. The monitor must have advanced to their time.
 func (s *Subject) Observe(at int64, count, sum uint32) {
-	if minuteOf(at) < s.judged { // see SkipOpenChats
+	if s.SkipsOpenChats(at) {
 		return
 	}
 	if s.spec.Volume { // it has no usual rate

@@ -38,6 +38,7 @@ type setup struct {
 	lateRatings float64 // share of the ratings that arrive within 12 hours instead of at once
 	reviewed    float64 // share of the responses that get feedback and an evaluation
 	apologizes  bool    // the response after a failed LLM call is a fallback
+	unanswered  float64 // share of the user messages
 
 	segment          string  // has a tenth of the chats
 	segmentHandovers float64 // if set, the handover rate of that segment
@@ -223,6 +224,9 @@ func (s *fullSimulator) converse(c *simulatedChat, llmErrors float64) {
 }
 
 func (s *fullSimulator) respond(c *simulatedChat, fallback bool) {
+	if s.unanswered > 0 && s.happens(s.unanswered) {
+		return
+	}
 	response := event.Event{Kind: event.MessageBot, Fallback: fallback && !s.omitsSignal}
 	if s.reviewed == 0 || !s.happens(s.reviewed) {
 		c.send(1, response)

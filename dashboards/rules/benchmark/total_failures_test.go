@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -214,6 +215,76 @@ func (c circumstance) check(t *testing.T, m monitoring, f failure) cell {
 		return cell{text + ", ends", false}
 	}
 	return cell{text, delay <= limit}
+}
+
+// BotSilent needs no closed chats. The abandoned chats confirm it once they time out, which takes a day on messengers and by email.
+func TestDeadBotAlertsOnEveryKindOfChannel(t *testing.T) {
+	m := monitoring{rules: loadRules(t, "Silent|Abandoned", ""), scrapeInterval: 4, evaluationInterval: 4}
+	for channel, timeout := range map[string]int{"web": 30, "whatsapp": day, "email": day} {
+		t.Run(channel, func(t *testing.T) {
+			t.Parallel()
+			changes := with(officeDesk, queue(3*day, 1), func(w *world) {
+				w.channel = channel
+				w.unanswered = oneIf(outage.contains(w.minute))
+			})
+			watched := period{outage.from - day, outage.until}
+			history := m.scrapeFullBot(newRandom(9, 0), 1000, period{outage.from - 9*day, outage.until}, changes)
+			delays := map[string]int{"BotSilent": never, "BotChatsAbandoned": never}
+			for _, a := range m.evaluate(t, history, watched).Alerts() {
+				delays[a.Name] = min(delays[a.Name], minuteOf(a.From)-outage.from)
+			}
+			t.Log("minutes until each alert:", delays)
+			assert.True(t, lasting(0, 30).contains(delays["BotSilent"]), delays)
+			assert.True(t, lasting(timeout, 2*hour).contains(delays["BotChatsAbandoned"]), delays)
+		})
+	}
+}
+
+// By email, an outage leaves abandoned chats a day later if the bot was silent, and three days later if it apologized.
+func TestAbandonedEmailsDoNotAlertAfterAnLLMOutage(t *testing.T) {
+	m := monitoring{rules: loadRules(t, "ModelErrors|Abandoned|Segment", ""), scrapeInterval: 4, evaluationInterval: 4}
+	for name, reaction := range map[string]change{
+		"silent":     func(w *world) { w.unanswered = 1 },
+		"apologizes": func(w *world) { w.apologizes = true },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			broken, watched := lasting(outage.from, 4*hour), days(14, 20)
+			changes := with(func(w *world) { w.channel = "email" }, during(broken, llmErrorRate(1), reaction))
+			history := m.scrapeFullBot(newRandom(10, 0), 1000, days(6, 20), changes)
+			first := firstNotifications(notify(t, m.evaluate(t, history, watched).Alerts(), watched))
+			require.NotEmpty(t, first)
+			assert.Empty(t, describeAlerts(afterFix(first, broken.until)))
+		})
+	}
+}
+
+// Unanswered emails and missed requests close two days before the chats that went well, which distorts the first days and each week.
+func TestHealthyEmailBotIsQuietFromItsFirstDay(t *testing.T) {
+	m := monitoring{rules: loadRules(t, "Abandoned|Segment", ""), scrapeInterval: 4, evaluationInterval: 4}
+	for _, chatsPerDay := range testutil.Sample(1, []float64{300, 1000, 4000}) {
+		t.Run(fmt.Sprint(chatsPerDay), func(t *testing.T) {
+			t.Parallel()
+			changes := with(officeDesk, queue(3*day, 2), func(w *world) {
+				w.channel = "email"
+				w.unanswered = 0.03
+			})
+			history := m.scrapeFullBot(newRandom(11, 0), chatsPerDay, days(0, 18), changes)
+			assert.Empty(t, describeAlerts(firstNotifications(notify(t, m.evaluate(t, history, days(0, 18)).Alerts(), days(0, 18)))))
+		})
+	}
+}
+
+// BotSilent needs an earlier response, so only the abandoned chats show this failure.
+func TestEmailBotThatIsDeadFromItsFirstDayAlerts(t *testing.T) {
+	m := monitoring{rules: loadRules(t, "Abandoned", ""), scrapeInterval: 4, evaluationInterval: 4}
+	history := m.scrapeFullBot(newRandom(12, 0), 1000, days(0, 2), with(func(w *world) {
+		w.channel = "email"
+		w.unanswered = 1
+	}))
+	first := firstNotifications(notify(t, m.evaluate(t, history, days(0, 2)).Alerts(), days(0, 2)))
+	t.Log(describeAlerts(first))
+	assert.NotEmpty(t, first, "expected an alert on the day on which the first chats close")
 }
 
 // A question that comes soon after the end of a chat starts no chat unless it is answered, and BotSilent must not wait for new chats.
