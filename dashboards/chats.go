@@ -16,6 +16,8 @@ var (
 	}
 )
 
+const noContainment = "No closed chats, or none contained yet"
+
 const noFallback = "No message.bot events with fallback"
 
 const noClosedChats, noStartedChats, noAnswer, noOutreach = "No recent data on closed chats", "No recent data on chats",
@@ -28,7 +30,7 @@ func chatsModule() module {
 			"ends it or after an idle timeout. Opening the bot in another window or page starts a new chat.",
 		headlines: func(b *board) headlines {
 			return headlines{
-				numbers: []*panel{b.kpi(collectors.Chats).noValue(noStartedChats), b.kpi(collectors.Containment).noValue(noClosedChats)},
+				numbers: []*panel{b.kpi(collectors.Chats).noValue(noStartedChats), b.kpi(collectors.Containment).noValue(noContainment)},
 				trends:  []*panel{b.containmentTrend(), b.countTrend(collectors.Chats).noValue(noStartedChats)},
 			}
 		},
@@ -41,7 +43,7 @@ func (b *board) containmentTrend() *panel {
 	return b.rateTrendOver(collectors.Containment, nil, wholeDays).
 		withShortWindow(nameWithWindow("rate", smoothing), b.trailing(collectors.Containment, smoothing, ""), second).
 		withPeaks("not abandoned, "+peakLine, "the percentage of chats that were not abandoned", overWholeDays, notAbandoned).
-		noValue(noClosedChats)
+		noValue(noContainment)
 }
 
 // repeatContactRate shows the share of contained chats (those that the bot handled without a human)
@@ -82,7 +84,7 @@ func chatsBoard(b *board) {
 	)
 	b.line(tileHeight,
 		b.kpi(collectors.Chats).noValue(noStartedChats),
-		b.kpi(collectors.Containment).noValue(noClosedChats),
+		b.kpi(collectors.Containment).noValue(noContainment),
 		b.kpi(collectors.AbandonedChats).noValue(noClosedChats),
 		b.kpi(collectors.FallbackRate).noValue(noFallback),
 	)

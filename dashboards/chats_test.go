@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
@@ -38,4 +39,25 @@ func TestRepeatContactRateNeedsTenDaysOfTheSelectedBot(t *testing.T) {
 	end := time.Unix(0, 0).Add(264 * time.Hour)
 	require.Len(t, history.At(t, view.Fill(selectBots(query, "old")), end), 1)
 	require.Empty(t, history.At(t, view.Fill(selectBots(query, "new")), end))
+}
+
+// The answered chats of "new" have yet to time out. "broken" contained chats only before the time range.
+func TestContainmentIsUnknownUntilTheFirstContainedChat(t *testing.T) {
+	growth := map[string]float64{}
+	for bot, hourly := range map[string]struct{ contained, transferred, escalated float64 }{
+		"new": {0, 0, 5}, "router": {0, 10, 2}, "billing": {6, 0, 4},
+	} {
+		growth[`bot_chats_outcome_total{outcome="contained",bot="`+bot+`"}`] = hourly.contained
+		growth[`bot_chats_outcome_total{outcome="transferred",bot="`+bot+`"}`] = hourly.transferred
+		growth[`bot_chats_outcome_total{outcome="escalated",bot="`+bot+`"}`] = hourly.escalated
+	}
+	growth[`bot_chats_outcome_total{outcome="abandoned",bot="broken"}`] = 5
+	h, end := hourlyHistory(t, 2, growth)
+	h.Load(t, time.Hour, `bot_chats_outcome_total{job="j",channel="web",bot="broken",outcome="contained"} 0 1x47`)
+	tile := newBoard(Defaults(), chatsModule(), nil, nil).kpi(collectors.Containment)
+	for bots, percent := range map[string]float64{"billing": 60, "router|billing": 50, "broken": 0} {
+		require.InDeltaMapValues(t, map[string]float64{thisPeriod: percent}, shownLines(t, tile, h, end, bots), 1e-9, bots)
+	}
+	require.Empty(t, shownLines(t, tile, h, end, "new"))
+	require.Empty(t, shownLines(t, tile, h, end, "router"))
 }

@@ -203,3 +203,22 @@ func TestServiceLevelCountsSlowAndMissedHandoversAsLate(t *testing.T) {
 		assert.Empty(t, shownLines(t, tile, h, end, bot), bot)
 	}
 }
+
+// The bot "old" runs a release without the counter of late answers. The backlog of "monday" was missed before the time range.
+func TestLateAnswersTakeMissesBack(t *testing.T) {
+	growth := map[string]float64{}
+	for bot, hourly := range map[string]struct{ accepted, missed, late float64 }{"new": {9, 4, 3}, "old": {6, 4, 0}, "monday": {19, 1, 10}} {
+		growth[`bot_handover_wait_seconds_count{bot="`+bot+`"}`] = hourly.accepted
+		growth[`bot_handover_unanswered_total{bot="`+bot+`"}`] = hourly.missed
+		if bot != "old" {
+			growth[`bot_handover_late_total{wait="long",bot="`+bot+`"}`] = hourly.late
+		}
+	}
+	h, end := hourlyHistory(t, 2, growth)
+	tile := newBoard(Defaults(), handoverModule(), nil, nil).missedHandovers()
+	for bots, rate := range map[string]float64{"new": 0.1, "old": 0.4, "new|old": 0.25, "monday": 0} {
+		lines := shownLines(t, tile, h, end, bots)
+		require.Contains(t, lines, thisPeriod, bots)
+		assert.InDelta(t, rate, lines[thisPeriod], 1e-9, bots)
+	}
+}

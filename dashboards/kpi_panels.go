@@ -55,8 +55,12 @@ func windowSuffix(k collectors.KPI) string {
 	return ""
 }
 
-// requiresNote returns a paragraph for a panel's description that names the events without which a KPI leaves a bot out.
+// requiresNote returns a paragraph for a panel's description that names the events without which a KPI is unknown.
 func requiresNote(k collectors.KPI) string {
+	if k.NumeratorLags {
+		return "\n\nThe rate has no value until the first chat has closed as contained. Without chat.ended events, that takes 30 minutes " +
+			"on the web, a day on messengers, and three days by email."
+	}
 	if k.RequiredPerBot() == nil {
 		return ""
 	}

@@ -42,6 +42,8 @@ func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheu
 func TestQueriesAreShort(t *testing.T) {
 	const perSenderFilter = 130 // a filter selects the bots that send or lack the events for a KPI
 	const perBucket = 100       // the service level reads a bucket as its third counter
+	const perFirstChat = 110    // the containment rate waits for the first contained chat
+	const perLateAnswers = 130  // a count of missed handovers subtracts the late answers
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		if strings.Contains(where, "/Firing alerts/") { // most of this query finds the likely cause, and the time range of each link
 			require.LessOrEqual(t, len(q.Expr), 1618, where)
@@ -69,12 +71,15 @@ func TestQueriesAreShort(t *testing.T) {
 		}
 		isErrorDot := strings.HasPrefix(*q.LegendFormat, latestPoint+", {{bot}}")
 		isSampledQuantile := strings.Contains(q.Expr, ":$__interval]") && *q.Instant
-		if *q.LegendFormat == topLegend || isErrorDot || isSampledQuantile { // these have three or more counters
+		isSegmentScore := strings.Contains(q.Expr, collectors.SegmentCSATChanges.Name)
+		if *q.LegendFormat == topLegend || isErrorDot || isSampledQuantile || isSegmentScore { // these have three or more counters
 			require.LessOrEqual(t, len(q.Expr), 700, where)
 			return
 		}
 		value, _, _ := strings.Cut(q.Expr, "\nand on () last_over_time(") // the check for a complete earlier period is on its own line
 		limit := 400 + perSenderFilter*strings.Count(value, " on (bot) ") + perBucket*strings.Count(value, ",le=~")
+		limit += perLateAnswers * strings.Count(value, "bot_handover_late_total")
+		limit += perFirstChat * strings.Count(value, "max_over_time(bot_chats_outcome_total")
 		require.LessOrEqual(t, len(value), limit, where)
 	})
 }
@@ -180,7 +185,7 @@ var notShown = map[string]string{
 	"the checkpoint age covers it": "bot_exporter_checkpoint_duration_seconds bot_exporter_checkpoint_size_bytes bot_exporter_checkpoint_failures_total " +
 		"bot_exporter_checkpoint_rejected_total bot_exporter_mark_failures_total",
 	"the cost includes it": "bot_llm_cache_write_tokens_total bot_llm_reasoning_tokens_total",
-	"not actionable": "bot_chats_open bot_exporter_stream_epoch bot_exporter_redelivered_messages_total bot_exporter_config_last_reload_success_timestamp_seconds " +
+	"not actionable": "bot_chats_open bot_events_waiting bot_exporter_stream_epoch bot_exporter_redelivered_messages_total bot_exporter_config_last_reload_success_timestamp_seconds " +
 		"bot_exporter_fold_duration_seconds bot_exporter_scrape_duration_seconds bot_events_clock_doubted_total",
 	"shown in panel titles": self.TimeZone.Name,
 }

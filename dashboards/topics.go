@@ -86,7 +86,7 @@ func (b *board) topicTable(chats outcomeCounts) *panel {
 		return p.hiddenQuery(name+", all topics, in hundreds", total.Div(promql.Number(100)))
 	}
 	contained := ofTopic("contained", chats.contained())
-	unrated := ofTopic("unengaged or transferred", chats.with("unengaged", "transferred"))
+	unrated := ofTopic("other outcomes", chats.all.Not(outcomeLabel.Name, "contained", "resolved", "escalated", "abandoned"))
 	escalated := ofTopic("escalated", chats.with("escalated"))
 	abandoned := ofTopic("abandoned", chats.with("abandoned"))
 	rise := p.sumOrZero("rise", p.hiddenQuery("above usual", b.topicsAboveUsual(chats)))

@@ -31,11 +31,11 @@ func TestCalculatedTablesHandleMissingSeriesAndResets(t *testing.T) {
 	}{
 		"all topics": {
 			uid: "bot-topics", title: ranking, series: topics,
-			want: []string{"reset | – | 55 | incomplete | 60.0 % | 20.0 % | 20.0 pp", "fine | – | 50 | incomplete | 0.0 % | 0.0 % | -20.0 pp"},
+			want: []string{"reset | – | 55 | incomplete | 75.0 % | 25.0 % | 24.7 pp", "fine | – | 50 | incomplete | 0.0 % | 0.0 % | -24.7 pp"},
 		},
 		"one topic is compared with all": {
 			uid: "bot-topics", title: ranking, series: topics, selected: map[string]string{"topic": "fine"},
-			want: []string{"fine | – | 50 | incomplete | 0.0 % | 0.0 % | -20.0 pp"},
+			want: []string{"fine | – | 50 | incomplete | 0.0 % | 0.0 % | -24.7 pp"},
 		},
 		"no lost chats": {
 			uid: "bot-topics", title: ranking, series: topics[:1], want: []string{"fine | – | 50 | incomplete | 0.0 % | 0.0 % | 0.0 pp"},

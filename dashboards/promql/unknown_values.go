@@ -51,6 +51,16 @@ func signalsToCheck(k collectors.KPI, from collectors.Series) []*collectors.Sign
 	return slices.DeleteFunc(slices.Clone(k.Requires), func(s *collectors.Signal) bool { return s.Evidence.Series[0].Metric == from.Metric })
 }
 
+// unlessPremature hides a KPI whose numerator has never counted, if it has [collectors.KPI.NumeratorLags]. The counter is cumulative,
+// so a numerator that has stopped still gives 0.
+func (s Scope) unlessPremature(e Expr, k collectors.KPI, w, ago Window, by []metric.Label) Expr {
+	if !k.NumeratorLags || !s.HideUnknown || s.Historical {
+		return e
+	}
+	ever := s.Series(k.Numerator.Series[0]).Ago(ago).EachOver("max_over_time", w).Sum(by...)
+	return e.And(ever.Where(">", 0))
+}
+
 // ifComplete hides a KPI's value for an earlier period if the data begins after the start of that
 // period. Otherwise a new installation would appear to grow from week to week. For a KPI over a
 // rolling window, the period starts one window before it ends.

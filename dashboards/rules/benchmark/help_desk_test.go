@@ -131,6 +131,34 @@ func TestMissedRequestsAlertAfterAFixIfNothingElseHas(t *testing.T) {
 	assert.Equal(t, "BotHandoverUnanswered", first[0].alert.Name)
 }
 
+// These desks begin each Monday with the weekend's requests, whose chats have timed out.
+func TestMondaysBacklogIsQuietAndHidesNoFailure(t *testing.T) {
+	const monday = 21 * day
+	problems := map[string]period{
+		"healthy":        {},
+		"does not open":  lasting(monday, day),
+		"fails at 13:00": lasting(monday+13*hour, 5*hour),
+		"fails Tuesday":  lasting(monday+day+13*hour, 5*hour),
+	}
+	for _, channel := range testutil.Sample(1, []string{"web", "whatsapp", "email"}) {
+		for name, problem := range problems {
+			t.Run(channel+"/"+name, func(t *testing.T) {
+				t.Parallel()
+				onChannel := func(w *world) { w.channel = channel }
+				first := deskNotifications(t, days(11, 24), days(19, 24), onChannel, queue(3*day, 2), during(problem, acceptedShare(0)))
+				t.Log(describeAlerts(first))
+				if problem.until == 0 {
+					assert.Empty(t, describeAlerts(first))
+					return
+				}
+				require.NotEmpty(t, first)
+				due := max(problem.from, monday+8*hour)
+				assert.True(t, lasting(due, 4*hour).contains(first[0].minute), describeAlerts(first))
+			})
+		}
+	}
+}
+
 func TestDeskThatDoesNotOpenAlertsAfterTwoHolidaysOnThatWeekday(t *testing.T) {
 	t.Parallel()
 	closedOn := func(d int) change { return during(days(d, d+1), acceptedShare(0)) }

@@ -48,6 +48,16 @@ var kpiScenarios = append(worseThanUsual(), []scenario{
 		},
 	},
 	{
+		rule: "BotHandoverWaitLong", variant: "backlog", lasts: 35 * minute, step: 5 * minute, chart: above("p75", thresholdLine),
+		inputs: slowdown("bot_handover_wait_seconds", "", 30, "300.0", "600.0").with(inputs{
+			"late": counter(`bot_handover_late_total{wait="long"}`, 60, 60).
+				also("bot_handover_wait_seconds_count{}", 1).also(`bot_handover_wait_seconds_bucket{le="+Inf",}`, 1),
+		}),
+		condition: func(h randomHistory) bool { // late answers count neither in the percentile nor toward the minimum
+			return h.share(hour, "slow", "fast") > 0.25 && h.increase(hour, "slow", "fast") >= 20
+		},
+	},
+	{
 		rule: "BotHandoverWaitingNow now", lasts: 35 * minute, step: 10 * minute, chart: above("users waiting", ownStart),
 		inputs: inputs{
 			"longest wait": timer("bot_handover_oldest_recent_wait_seconds"),
@@ -73,6 +83,29 @@ var kpiScenarios = append(worseThanUsual(), []scenario{
 		condition: func(h randomHistory) bool {
 			recovered := h.share(6*hour, "missed", "accepted") <= 0.5
 			return h.share(day, "missed", "accepted") > 0.5 && h.increase(day, "missed", "accepted") >= 50 && !recovered
+		},
+	},
+	{
+		rule: "BotHandoverUnanswered 1d", variant: "transfers", lasts: 20 * hour, step: hour, chart: above("missed", "accepted"),
+		inputs: inputs{
+			"accepted": counter("bot_handover_wait_seconds_count", 3, 0.5),
+			"missed":   counter("bot_handover_unanswered_total", 0.25, 12),
+			// The bot ends these chats at the transfer, and a human agent accepts them at once.
+			"transfers": counter(`bot_handover_late_total{wait="short"}`, 5, 0.5).
+				also("bot_handover_wait_seconds_count", 1).also("bot_handover_unanswered_total", 1),
+		},
+		condition: func(h randomHistory) bool {
+			all := []string{"missed", "accepted", "transfers"}
+			recovered := h.share(6*hour, all...) <= 0.5
+			return h.share(day, all...) > 0.5 && h.increase(day, all...) >= 50 && !recovered
+		},
+	},
+	{
+		rule: "BotHandoverUnanswered 1d", variant: "backlog", lasts: 16 * hour, chart: above("missed", "accepted"),
+		inputs: inputs{ // the answers to earlier requests must not hide the new misses
+			"accepted": counter("bot_handover_wait_seconds_count", 3, 0.5),
+			"missed":   counter("bot_handover_unanswered_total", 0.25, 4),
+			"backlog":  counter(`bot_handover_late_total{wait="long"}`, 0, 3).also("bot_handover_wait_seconds_count", 1),
 		},
 	},
 

@@ -147,13 +147,7 @@ groups:
       - alert: BotFallbackRateHigh
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (increase(bot_fallbacks_total[1h]))
-          / (
-            (
-              sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h]))
-              - sum by (cluster, namespace, job, bot, channel) (increase(bot_proactive_messages_total[1h]))
-              or sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h]))
-            ) >= 100
-          ) > 0.2
+          / (sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h]) or -1 * increase(bot_proactive_messages_total[1h])) >= 100) > 0.2
           unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="fallback"}[1h]) == 0
           or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="fallback"}) > 0.17
           and on (cluster, namespace, job, bot, channel) (

@@ -118,10 +118,23 @@ groups:
       # The longer window is for a desk with few acceptances. A known backlog does not count.
       - alert: BotHandoverWaitLong
         expr: |-
-          histogram_quantile(0.75, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_handover_wait_seconds_bucket[1h]))) > 300
+          histogram_quantile(
+            0.75, sum by (cluster, namespace, job, bot, channel, le) (
+              increase(bot_handover_wait_seconds_bucket[1h])
+              or -1 * label_replace(increase(bot_handover_late_total{wait="long"}[1h]), "le", "+Inf", "", "")
+            )
+          ) > 300
           and (
-            sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1h])) >= 20
-            or histogram_quantile(0.6, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_handover_wait_seconds_bucket[4h]))) > 300
+            sum by (cluster, namespace, job, bot, channel) (
+              increase(bot_handover_wait_seconds_count[1h])
+              or -1 * increase(bot_handover_late_total{wait="long"}[1h])
+            ) >= 20
+            or histogram_quantile(
+              0.6, sum by (cluster, namespace, job, bot, channel, le) (
+                increase(bot_handover_wait_seconds_bucket[4h])
+                or -1 * label_replace(increase(bot_handover_late_total{wait="long"}[4h]), "le", "+Inf", "", "")
+              )
+            ) > 300
             and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[4h])) >= 20
             unless on (cluster, namespace, job, bot, channel) avg_over_time(bot_threshold_applies{kpi="acceptances"}[4h]) < 0.5
           )
@@ -149,10 +162,26 @@ groups:
         expr: |-
           max by (cluster, namespace, job, bot, channel) (bot_handover_oldest_recent_wait_seconds) > 600
           and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[30m])) >= 5
-          unless on (cluster, namespace, job, bot, channel) increase(bot_handover_wait_seconds_count[30m]) > 0
-          and on (cluster, namespace, job, bot, channel) increase(bot_handover_wait_seconds_count[6h]) > 0
-          and min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 1350m) > 0
-          unless min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 9990m) == 0
+          unless sum by (cluster, namespace, job, bot, channel) (
+            increase(bot_handover_wait_seconds_count[30m])
+            or -1 * increase(bot_handover_late_total{wait="long"}[30m])
+          ) > 0
+          and sum by (cluster, namespace, job, bot, channel) (
+            increase(bot_handover_wait_seconds_count[6h])
+            or -1 * increase(bot_handover_late_total{wait="long"}[6h])
+          ) > 0
+          and min_over_time(
+            sum by (cluster, namespace, job, bot, channel) (
+              increase(bot_handover_wait_seconds_count[30m])
+              or -1 * increase(bot_handover_late_total{wait="long"}[30m])
+            )[3h:30m] offset 1350m
+          ) > 0
+          unless min_over_time(
+            sum by (cluster, namespace, job, bot, channel) (
+              increase(bot_handover_wait_seconds_count[30m])
+              or -1 * increase(bot_handover_late_total{wait="long"}[30m])
+            )[3h:30m] offset 9990m
+          ) == 0
         for: 2m
         keep_firing_for: 1h
         labels:
@@ -171,10 +200,16 @@ groups:
       # A help desk that works now is exempt if it missed the requests while it was closed, or has had an alert.
       - alert: BotHandoverUnanswered
         expr: |-
-          sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d]))
-          / (sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]) + increase(bot_handover_unanswered_total[1d])) >= 50) > 0.5
-          unless sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]))
-          / sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[6h]) + increase(bot_handover_unanswered_total[6h])) <= 0.5
+          sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d]) or -1 * increase(bot_handover_late_total{wait="short"}[1d]))
+          / (
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]))
+            + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d]) or -1 * increase(bot_handover_late_total[1d])) >= 50
+          ) > 0.5
+          unless sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]) or -1 * increase(bot_handover_late_total{wait="short"}[6h]))
+          / (
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[6h]))
+            + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]) or -1 * increase(bot_handover_late_total[6h]))
+          ) <= 0.5
           and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d)) > 0
           unless on (cluster, namespace, job, bot, channel) (
             last_over_time(avg by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="acceptances"})[6h:1m]) > 0.575
