@@ -40,6 +40,7 @@ type Module struct {
 	optional  []metric.Family    // the families that older checkpoints lack; see optionalSuffix
 	kinds     []event.Kind       // event kinds for which the count function is called
 	field     string             // event field that the module needs, such as "data.topic"; empty if it only needs event kinds
+	needs     []event.Kind       // the kinds without which the module has no data, if they are fewer than kinds
 	itemLimit *metric.LabelLimit // limits the first label in [Baseline.Per]
 	// count updates the module's metrics. It is called for the event kinds listed above, and also
 	// when chats close or daily message counts are reported. It must not retain its argument, which
@@ -63,8 +64,12 @@ func (m *Module) Needs() []string {
 	if m.field != "" {
 		return []string{m.field}
 	}
-	names := make([]string, len(m.kinds))
-	for i, k := range m.kinds {
+	kinds := m.needs
+	if kinds == nil {
+		kinds = m.kinds
+	}
+	names := make([]string, len(kinds))
+	for i, k := range kinds {
 		names[i] = k.String()
 	}
 	return names

@@ -67,7 +67,9 @@ func TestAcceptancesAreMatchedWithRequests(t *testing.T) {
 	}{
 		"request arrives 10 s after its acceptance": {[]string{start, ev(5, "handover.accepted", ""), withTime(3, ev(15, "handover.requested", "")), end}, wait(1, 2, 0)},
 		"request and acceptance have the same time": {[]string{start, ev(5, "handover.accepted", ""), withTime(5, ev(6, "handover.requested", "")), end}, wait(1, 0, 0)},
-		"request arrives more than 10 s late":       {[]string{start, ev(5, "handover.accepted", ""), withTime(3, ev(15.001, "handover.requested", "")), end}, wait(0, 0, 1)},
+		"request arrives minutes late":              {[]string{start, ev(5, "handover.accepted", ""), withTime(3, ev(600, "handover.requested", "")), end}, wait(1, 2, 0)},
+		"request records a takeover":                {[]string{start, ev(5, "handover.accepted", ""), ev(10.001, "handover.requested", ""), end}, wait(0, 0, 0)},
+		"request in the turn of the start":          {[]string{start, ev(5, "handover.accepted", ""), ev(10, "handover.requested", ""), end}, wait(0, 0, 1)},
 		"acceptance predates the request":           {[]string{start, withTime(4.999, ev(5, "handover.accepted", "")), withTime(5, ev(6, "handover.requested", "")), end}, wait(0, 0, 1)},
 		"early acceptance matches one request":      {[]string{start, ev(5, "handover.accepted", ""), withTime(3, ev(6, "handover.requested", "")), withTime(4, ev(6, "handover.requested", "")), end}, wait(1, 2, 0)},
 		"acceptance was already matched":            {[]string{start, ev(1, "handover.requested", ""), ev(5, "handover.accepted", ""), withTime(3, ev(6, "handover.requested", "")), end}, wait(1, 4, 0)},
@@ -75,11 +77,11 @@ func TestAcceptancesAreMatchedWithRequests(t *testing.T) {
 		"bot message without a question":            {[]string{start, ev(1, "handover.requested", ""), ev(5, "message.operator", ""), ev(7, "message.bot", ""), ev(8, "handover.requested", ""), end}, wait(1, 4, 0)},
 		"further message part is not an answer":     {[]string{userSays(0, "u"), ev(5, "message.bot", `"message":"a"`), ev(6, "handover.requested", ""), ev(7, "message.operator", ""), withTime(4, userSays(8, "u")), ev(9, "message.bot", `"message":"a"`), ev(9, "handover.requested", ""), end}, wait(1, 1, 0)},
 		"early message accepts the request":         {[]string{start, ev(5, "message.operator", ""), withTime(3, ev(6, "handover.requested", "")), ev(9, "handover.requested", ""), end}, append(wait(1, 2, 0), `bot_handover_first_response_seconds_sum 2`)},
-		"early acceptance, then a message":          {[]string{start, ev(5, "message.operator", ""), ev(6, "handover.accepted", ""), withTime(3, ev(7, "handover.requested", "")), ev(9, "message.operator", ""), end}, append(wait(1, 3, 0), `bot_handover_first_response_seconds_sum 6`)},
+		"first of two early events accepts":         {[]string{start, ev(5, "message.operator", ""), ev(6, "handover.accepted", ""), withTime(3, ev(7, "handover.requested", "")), ev(9, "message.operator", ""), end}, append(wait(1, 2, 0), `bot_handover_first_response_seconds_sum 2`)},
 		"tickets are not accepted":                  {[]string{start, ev(5, "handover.accepted", ""), withTime(3, ev(6, "handover.requested", `"via":"ticket"`)), end}, wait(0, 0, 0)},
 		"wait starts at the first request":          {[]string{ev(1, "handover.requested", ""), ev(5, "handover.requested", ""), ev(9, "handover.accepted", ""), end}, wait(1, 8, 0)},
 		"negative wait counts as zero":              {[]string{ev(9, "handover.requested", ""), withTime(5, ev(9, "handover.accepted", "")), end}, wait(1, 0, 0)},
-		"acceptance without an open chat":           {[]string{ev(5, "handover.accepted", ""), withTime(3, ev(6, "handover.requested", "")), end}, wait(0, 0, 1)},
+		"acceptance without an open chat":           {[]string{ev(5, "handover.accepted", ""), withTime(3, ev(6, "handover.requested", "")), end}, wait(1, 2, 0)},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) { assertSeries(t, applyAndCompare(t, nil, test.lines...), test.want) })
@@ -89,7 +91,7 @@ func TestAcceptancesAreMatchedWithRequests(t *testing.T) {
 func TestFirstResponseAndCurrentWaitsAreMeasured(t *testing.T) {
 	other := func(line string) string { return inChat("d", line) }
 	got := applyAndCompare(t, nil,
-		ev(0, "message.operator", `"user":"u"`), ev(10, "handover.requested", `"via":"ticket"`), ev(20, "handover.requested", ""),
+		ev(0, "chat.started", `"user":"u"`), ev(10, "handover.requested", `"via":"ticket"`), ev(20, "handover.requested", ""),
 		ev(25, "handover.requested", ""), ev(50, "message.operator", ""), ev(60, "message.operator", ""),
 		other(ev(30, "handover.requested", "")), other(ev(90, "handover.requested", "")),
 		inChat("e", ev(30, "handover.requested", `"via":"ticket"`)),
@@ -99,6 +101,24 @@ func TestFirstResponseAndCurrentWaitsAreMeasured(t *testing.T) {
 		`bot_handover_first_response_seconds_count 1`, `bot_handover_first_response_seconds_sum 30`,
 		`bot_handover_waiting 1`, `bot_handover_oldest_wait_seconds 70`, `bot_handover_oldest_wait_seconds{channel="voice"} 40`, `bot_handover_chats_total{via="ticket"} 2`, `bot_handover_chats_total{via="takeover"} 1`,
 	})
+}
+
+func TestTakeoverWithoutRequestCountsOneHandoverAndNoWait(t *testing.T) {
+	const fields = `"user":"u","topic":"billing","device":"mobile"`
+	takeover := []string{ev(0, "message.user", fields), ev(2, "message.bot", ""), ev(1500, "message.operator", ""), ev(1600, "message.operator", "")}
+	for name, lines := range map[string][]string{
+		"no request":                takeover,
+		"request that records it":   append(slices.Clone(takeover), ev(1630, "handover.requested", ""), ev(1700, "message.operator", "")),
+		"agent's event comes first": {ev(60, "message.operator", ""), withTime(0, ev(61, "message.user", fields)), withTime(2, ev(61, "message.bot", ""))},
+	} {
+		t.Run(name, func(t *testing.T) {
+			assertSeries(t, applyAndCompare(t, nil, append(lines, ev(1800, "chat.ended", ""))...), []string{
+				`bot_handover_chats_total{via="takeover"} 1`, `bot_topic_handovers_total{topic="billing"} 1`,
+				`bot_handover_users_active{window="1d"} 1`, `bot_user_returns_total 0`, `bot_handover_wait_seconds_count 0`,
+				`bot_handover_first_response_seconds_count 0`, `bot_handover_unanswered_total 0`,
+			})
+		})
+	}
 }
 
 func TestAnonymousRequestIsCreditedToNextUser(t *testing.T) {
@@ -125,6 +145,20 @@ func TestHandoverBaselineObservesTheFirstRequestAtOnce(t *testing.T) {
 	assert.Equal(t, "1 of 1", r.observed("handover"))
 	r.send("starts with a request", request, chatEnd)
 	assert.Equal(t, "2 of 2", r.observed("handover"))
+}
+
+func TestTakeoversWithoutRequestsAreHandoversButNoAcceptances(t *testing.T) {
+	request := event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover}
+	agent := event.Event{Kind: event.MessageOperator}
+	r := newBaselineRun(Defaults())
+	r.train(userMessage, request, agent)
+	acceptances := r.observed("acceptances")
+	r.send("c", userMessage, agent, agent)
+	assert.Equal(t, "1 of 1", r.observed("handover"))
+	r.stored += int64(time.Minute)
+	r.send("c", request, chatEnd)
+	assert.Equal(t, "1 of 1", r.observed("handover"))
+	assert.Equal(t, acceptances, r.observed("acceptances"), "a request that records a takeover expects no acceptance")
 }
 
 func TestEmptyChatsNeitherHideARiseInHandoversNorCauseAFall(t *testing.T) {

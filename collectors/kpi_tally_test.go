@@ -52,6 +52,14 @@ func amountOf(tally *Tally, f *session.Fact) float64 {
 			sum += tally.OfEnd(&f.Closed[i])
 		}
 	}
+	for _, late := range f.Late { // The readers of single chats give the missed chat an acceptance instead.
+		if tally.OfEvent != nil {
+			sum += tally.OfEvent(&session.Fact{Event: &event.Event{}, Accepted: true, Wait: late.Wait})
+		}
+		if tally.OfEnd != nil {
+			sum -= tally.OfEnd(&session.Chat{Started: true, Unanswered: true}) - tally.OfEnd(&session.Chat{Started: true})
+		}
+	}
 	if tally.Billionths {
 		return float64(sum) / 1e9
 	}

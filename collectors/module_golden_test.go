@@ -92,7 +92,7 @@ func TestEveryExample(t *testing.T) {
 			options.MaxEventSize = g.settings.Events.MaxSize
 			compare(t, reference.Compute(*g.file("events.ndjson"), options), series(f.set, f.set.Clock()))
 			for _, d := range c.Defs {
-				if d == ClockDoubted || d == EventsLost {
+				if d == ClockDoubted || d == EventsLost || d == EventsWaiting { // Only mapped events wait, so package mapping tests that gauge.
 					continue
 				}
 				require.True(t, hasNonZeroSeries(f.set, d),

@@ -38,11 +38,13 @@ func referenceModes() []referenceMode {
 	return []referenceMode{
 		{"hostile", reference.Stream, func(*Config) {}},
 		{"stories", reference.Stories, func(*Config) {}},
+		{"help desk", reference.DeskStories, func(*Config) {}},
 		{"simulator", simulated, func(*Config) {}},
 		{"wide", reference.HighCardinalityStream, func(c *Config) { c.MaxAgents = 20 }},
 		// This mode allows only two topics. It checks that the topics of the first chats to close
 		// get their own label values, and that later topics become "__other__".
 		{"few chats", reference.OrderedStories, func(c *Config) { c.Session.MaxChats, c.MaxTopics, c.MaxSegments = 8, 2, 2 }},
+		{"help desk, other times", reference.DeskStories, otherTimes},
 		{"few ids", reference.Stories, func(c *Config) { c.Session.DedupMax = 20 }},
 		{"small limits, hostile", reference.Stream, smallLimits},
 		{"small limits", reference.Stories, smallLimits},

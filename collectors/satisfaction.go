@@ -25,7 +25,7 @@ var (
 	CSATPoints = metric.Gauge("bot_csat_points",
 		"Sum of the latest CSAT ratings of all chats. Decreases when a user lowers a rating.")
 	CSATOffered = metric.Counter("bot_csat_offered_total",
-		"Number of CSAT surveys shown to users.")
+		"Number of CSAT surveys shown to users. Reminders for the same chat are not counted.")
 )
 
 // score is a CSAT rating used as a label value.
@@ -62,7 +62,7 @@ var (
 		NetChange(CSATVotes).Is("score", 4, 5).withLegacy(All(CSATScore).Without(upTo(CSATScore, 3))),
 		allVotes).formerly("Satisfied users").bounded(0, 1).perVote(0, 0, 0, 1, 1).lowIsBad().perChat(satisfiedVotes, csatVotes)
 	SurveysShown = Number("Surveys shown",
-		"Number of times that a customer satisfaction (CSAT) survey was shown to a user.",
+		"Number of chats for which a customer satisfaction (CSAT) survey was shown to the user.",
 		All(CSATOffered))
 	ResponseRate = Ratio("Survey response rate",
 		"Percentage of customer satisfaction (CSAT) surveys that users answered.",
@@ -103,7 +103,7 @@ func VotesByScore() (list []KPI) {
 
 // The numerators and denominators of the KPIs for a single chat.
 var (
-	surveys        = kindTally("surveys", event.CSATOffered)
+	surveys        = EventTally("surveys", func(f *session.Fact) bool { return f.FirstSurvey })
 	csatVotes      = EventTally("csat_votes", func(f *session.Fact) bool { return f.FirstCSAT })
 	csatPoints     = voteTally("csat", func(s event.Score) int64 { return int64(s) })
 	firstPoints    = &Tally{Name: "first_csat", OfEvent: func(f *session.Fact) int64 { return oneIf(f.FirstCSAT) * int64(f.CSAT) }}
@@ -156,7 +156,7 @@ func newSatisfaction(d deps) *Module {
 		families: []metric.Family{first, changes, votes, points, offered},
 		kinds:    []event.Kind{event.CSATOffered, event.CSATSubmitted},
 		count: func(f *session.Fact) {
-			if f.Kind == event.CSATOffered {
+			if f.FirstSurvey {
 				offered.Inc(f.Pair)
 			}
 			if f.FirstCSAT {

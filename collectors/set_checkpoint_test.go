@@ -106,7 +106,7 @@ func TestRestartsDoNotChangeExamples(t *testing.T) {
 // have low limits, so that the stream exceeds them.
 func someStream(t *rapid.T) (Config, [][]byte) {
 	cfg := Defaults()
-	stream := rapid.SampledFrom([]func(int64, int) []byte{reference.Stream, reference.Stories}).Draw(t, "stream")
+	stream := rapid.SampledFrom([]func(int64, int) []byte{reference.Stream, reference.Stories, reference.DeskStories}).Draw(t, "stream")
 	switch rapid.SampledFrom([]string{"defaults", "wide", "small"}).Draw(t, "settings") {
 	case "wide":
 		stream = reference.HighCardinalityStream

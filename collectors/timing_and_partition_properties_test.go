@@ -50,7 +50,9 @@ func isAgeGauge(d *metric.Def) bool {
 // dependsOnStoredTime reports whether a metric depends on when messages were stored, rather than on
 // their event times.
 func dependsOnStoredTime(d *metric.Def) bool {
-	return isAgeGauge(d) || d == UserMessages || d == EventDelay || d == ClockDoubted || d == LLMMonthCost || slices.Contains(alertGauges, d)
+	// The recent waits are selected by their age. TestDelete removes their module, so they are matched by name.
+	isByAge := isAgeGauge(d) || strings.HasSuffix(d.Name, "_recent")
+	return isByAge || d == UserMessages || d == EventDelay || d == ClockDoubted || d == LLMMonthCost || slices.Contains(alertGauges, d)
 }
 
 func hasAnyPrefix(id string, names []string) bool {

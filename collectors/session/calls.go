@@ -27,7 +27,7 @@ func (c *chat) isPutThrough() bool {
 	if c.has(flagTakeover) {
 		return !c.has(flagResponded) && !c.isBackWithBot()
 	}
-	return c.has(flagEarlyOperator) && !c.has(flagOperatorWrote)
+	return c.has(flagSteppedIn) && !c.has(flagOperatorWrote)
 }
 
 // isBackWithBot reports whether the bot has answered the caller's latest question, which came after the takeover request.

@@ -14,7 +14,7 @@ func putChat(w *codec.Writer, c *chat) {
 	w.Uint(uint64(c.session))
 	w.Word(c.user.Hi)
 	w.Word(c.user.Lo)
-	for _, v := range []int64{c.start, c.last, c.touched, c.unanswered, c.answer, c.handover, c.agent, c.requested} {
+	for _, v := range []int64{c.start, c.last, c.touched, c.unanswered, c.acted, c.answer, c.handover, c.agent, c.requested} {
 		w.Int(v)
 	}
 	for _, v := range []uint64{uint64(c.messages), uint64(c.positive), uint64(c.negative), uint64(c.device), uint64(c.browser),
@@ -25,7 +25,7 @@ func putChat(w *codec.Writer, c *chat) {
 }
 
 func getChat(r *codec.Reader, c *chat) {
-	if getChatState(r, c, &c.start, &c.last, &c.touched, &c.unanswered, &c.answer, &c.handover, &c.agent, &c.requested) {
+	if getChatState(r, c, &c.start, &c.last, &c.touched, &c.unanswered, &c.acted, &c.answer, &c.handover, &c.agent, &c.requested) {
 		getLastMessages(r, c)
 	}
 }

@@ -103,7 +103,7 @@ func (t *State) advance(now, dayClock int64) *Fact {
 	t.origins.expire(t.clock - t.originRetention)
 	expire(&t.ended, t.clock-reorderWindow-1)
 	expire(&t.endings, t.clock-longPause)
-	expire(&t.cases, t.clock-t.caseRetention)
+	expire(&t.cases, t.clock-caseWindow)
 	t.strays.expire(t.clock-caseWindow, t.cfg.MaxChats)
 	if !t.chats.anyDue(t.clock) && !t.days.due(dayClock) && !t.users.due(t.clock) {
 		return nil

@@ -90,12 +90,27 @@ func getChatV5(r *codec.Reader, c *chat) {
 	if isUsed && r.Version > 3 {
 		getLastMessages(r, c)
 	}
+	c.acted = c.unanswered
+	// This flag used to be set by the events of human agents too, although only a request counted the handover.
+	c.set(flagHandover, c.has(flagRequested))
+	wasAccepted := c.has(flagTakeover) && !c.has(flagWaiting)
 	switch {
-	case c.has(flagEarlyOperator):
-		c.agent = c.handover
-	case c.has(flagOperator | flagResponded):
-		c.agent = c.last
+	case c.has(flagSteppedIn):
+		migrateStepIn(c)
+	case wasAccepted:
+		c.agent = c.last // the best estimate
 	}
+}
+
+// migrateStepIn converts a chat of versions 3 to 5 in which a human agent has stepped in. These versions kept only the agent's last
+// event, in c.handover, and did not clear the flag when the bot resumed the chat.
+func migrateStepIn(c *chat) {
+	c.agent = c.handover
+	if c.has(flagOperatorWrote) {
+		c.setEarlyMessage(c.handover)
+	}
+	isResumed := c.has(flagStarted) && c.agent < c.unanswered && c.unanswered <= c.answer
+	c.set(flagSteppedIn, !isResumed)
 }
 
 // getEndingV5 reads an ending of version 4 or 5, which also says whether the chat was escalated.
@@ -199,7 +214,7 @@ func (t *State) loadLegacyChats(r *codec.Reader) {
 		for flag, flags := range map[uint64]chatFlags{
 			legacyUnanswered:     flagUnanswered,
 			legacyWaiting:        flagWaiting | flagTakeover,
-			legacyRequested:      flagRequested | flagEscalated,
+			legacyRequested:      flagRequested | flagHandover,
 			legacyFallback:       flagFallback | flagLastFallback,
 			legacyOperatorButton: flagOperatorButton,
 		} {

@@ -150,7 +150,7 @@ func TestVersion3RecordsAreDecoded(t *testing.T) {
 	w.Uint(1<<4 | uint64(event.KindWorkflow)<<2 | uint64(event.Neutral))
 	w.Word(500<<(2*nameBits) | 1<<nameBits | 2)
 	last := chat{user: id(1), start: 1, last: 2, session: 3, messages: 4, flags: flagStarted, lastMessage: [3]uint32{7, 8, 9}}
-	putChat(w, &last)
+	putChatV5(w, &last)
 
 	r := codec.NewVersionReader(3, w.Bytes())
 	var m ratedMessage
@@ -158,10 +158,23 @@ func TestVersion3RecordsAreDecoded(t *testing.T) {
 	var c chat
 	state.getRatedMessageV3(r, &m)
 	state.getPersonProfile(r, &p)
-	getChatV3(r, &c)
+	getChatV5(r, &c)
 	require.NoError(t, r.Err())
 	require.Equal(t, ratedMessage{9, packRating(1, event.KindWorkflow, event.Neutral)}, m)
 	require.Equal(t, person{hour: 500, device: 1, browser: 2}, p)
 	last.lastMessage = [3]uint32{}
 	require.Equal(t, last, c)
+}
+
+// putChatV5 writes a chat as releases up to 0.12.0 did.
+func putChatV5(w *codec.Writer, c *chat) {
+	w.Uint(uint64(c.session))
+	w.Word(c.user.Hi)
+	w.Word(c.user.Lo)
+	for _, v := range []int64{c.start, c.last, c.touched, c.unanswered, c.answer, 7, c.handover, 7, c.requested} {
+		w.Int(v)
+	}
+	for _, v := range []uint64{uint64(c.messages), 0, 0, 0, 0, 0, uint64(c.pair), uint64(c.flags), uint64(c.class), 7, 8, 9} {
+		w.Uint(v)
+	}
 }

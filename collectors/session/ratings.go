@@ -28,8 +28,11 @@ type ratedMessage struct {
 // 1-based index of the agent's name in State.agents, or 0 if there is no agent.
 type agentRating uint32
 
-// csatRating is the latest CSAT score of a chat.
-type csatRating struct{ score event.Score }
+// csatRating is the state of a chat's survey.
+type csatRating struct {
+	score     event.Score // the latest score; 0 if the user has not answered
+	isOffered bool
+}
 
 // maxAgents limits the number of interned agent names. All further agents become otherAgent.
 const (
@@ -124,6 +127,15 @@ func (c *chat) count(r event.Rating, by int32) {
 	case event.Negative:
 		c.negative += uint32(by)
 	}
+}
+
+// offerSurvey records that a survey was shown. Like a rating, it belongs to the chat that started most recently.
+func (t *State) offerSurvey(f *Fact, key uint64) {
+	r := &t.ratings
+	v := r.csat.Touch(key, t.clock, t.clock-r.window)
+	f.FirstSurvey = !v.isOffered
+	v.isOffered = true
+	trim(&r.csat, r.max)
 }
 
 // applyCSAT records a first or changed CSAT rating. If the chat ID was used for several chats, the

@@ -9,10 +9,11 @@ import (
 
 var (
 	userActionKinds = []string{"chat.started", "message.user", "element.clicked", "handover.requested"}
-	// openingKinds are the only event kinds that can open a chat.
-	openingKinds = append([]string{"message.bot", "message.operator", "agent.triggered"}, userActionKinds...)
+	operatorKinds   = []string{"message.operator", "handover.accepted"}
+	// openingKinds are the event kinds that can open a chat without a case.
+	openingKinds = slices.Concat([]string{"message.bot", "agent.triggered"}, operatorKinds, userActionKinds)
 	// activityKinds are the event kinds that keep an open chat from timing out.
-	activityKinds = append([]string{"agent.finished", "handover.accepted"}, openingKinds...)
+	activityKinds = append([]string{"agent.finished"}, openingKinds...)
 	// userSeenKinds are the event kinds that mark their user as active.
 	userSeenKinds = append([]string{"feedback.given", "csat.submitted"}, userActionKinds...)
 )
@@ -47,6 +48,13 @@ func (f *model) apply(ev timedEvent) {
 	if c != nil {
 		c.segment = firstOf(c.segment, ev.Segment)
 	}
+	if c != nil && ev.is(userActionKinds...) {
+		c.leftRun = false
+		c.runSucceeded = false
+	}
+	if c != nil && ev.is("chat.started", "message.user", "element.clicked") {
+		c.lastAction = ev.at
+	}
 	id := f.identify(ev, c)
 	if c != nil && c.started && c.known.user != "" && c.contact == nil && c.isEngagedAfter(ev) {
 		f.assignToPerson(c, ev)
@@ -57,21 +65,24 @@ func (f *model) apply(ev timedEvent) {
 	}
 	if sender := senderOf(ev.kind); sender != "" {
 		f.applyMessage(ev, key, c, seen, p, sender)
-		return
+	} else {
+		f.count(ev, key, c, seen, p)
 	}
-	f.count(ev, key, c, seen, p)
+	if c != nil && c.started && len(c.operatorEvents) > 0 {
+		f.takeOverUnasked(c, id, p)
+	}
 }
 
 // chatOf returns the open chat of an event, or nil. It first closes the chat if it timed out before
 // the event, and it opens a new chat if the event's kind allows that.
 func (f *model) chatOf(ev timedEvent, key ChatKey, p pair) *chat {
 	c := f.find(key)
-	if c != nil && f.isTooLateFor(c, ev) {
-		f.closeChat(c, "idle", "")
+	if c != nil && (f.isTooLateFor(c, ev) || f.comesBack(c, ev)) {
+		f.closeChat(c, "idle", nil)
 		c = nil
 	}
 	switch {
-	case c == nil && ev.is(openingKinds...) && !f.isLateForItsChat(ev, key) && !f.isAgentsGoodbye(ev, key):
+	case c == nil && f.opens(ev, key):
 		return f.open(ev, key, p)
 	case c != nil && c.isHangUp(ev):
 		f.keepRedial(c, ev)
@@ -80,6 +91,14 @@ func (f *model) chatOf(ev timedEvent, key ChatKey, p pair) *chat {
 		f.recordActivity(c, ev)
 	}
 	return c
+}
+
+// opens reports whether an event opens a chat if none is open.
+func (f *model) opens(ev timedEvent, key ChatKey) bool {
+	if f.isLateForItsChat(ev, key) && !ev.is(operatorKinds...) {
+		return false
+	}
+	return ev.is(openingKinds...) || ev.kind == "chat.ended" && f.caseOf(key) != nil
 }
 
 // isHangUp reports whether an event is the end of a call, and either comes less than 5 minutes after the last activity, or after
@@ -100,10 +119,10 @@ func (c *chat) isHangUp(ev timedEvent) bool {
 // Decision: A caller is no longer put through once the bot has answered a question that came after the request.
 func (c *chat) isPutThrough() bool {
 	if c.askedForTakeover {
-		isBackWithBot := c.lastQuestion.After(c.firstTakeover) && len(c.unanswered) == 0 && !c.operatorPresent
+		isBackWithBot := c.lastQuestion.After(c.firstTakeover) && len(c.unanswered) == 0 && !c.operatorInChat
 		return !c.operatorReplied && !isBackWithBot
 	}
-	return c.lastAcceptance != nil && !c.lastAcceptance.message
+	return len(c.steppedIn) > 0 && !c.steppedIn[len(c.steppedIn)-1].message
 }
 
 // activities returns the event kinds that keep a chat open on a channel. On messengers such as
@@ -132,7 +151,7 @@ func (f *model) count(ev timedEvent, key ChatKey, c *chat, seen *seenUser, p pai
 	case "feedback.given":
 		f.rate(key, c, ev, p)
 	case "csat.offered":
-		f.series.add("bot_csat_offered_total", p.labels(nil), 1)
+		f.offerSurvey(key, p)
 	case "csat.submitted":
 		f.applyCSAT(key, ev, p)
 		if c != nil {
@@ -142,10 +161,15 @@ func (f *model) count(ev timedEvent, key ChatKey, c *chat, seen *seenUser, p pai
 		if c != nil {
 			c.reply.ended = true
 			c.clickedForHelp = ev.Operator
+			c.userClicked = true
+			c.clickedSinceOperator = true
 		}
 	case "agent.triggered":
 		f.series.add("bot_agent_views_total", p.labels(f.agentLabels("bot_agent_views_total", agentOf(ev), p)), 1)
 	case "agent.finished":
+		if c != nil {
+			c.finishRun(ev)
+		}
 		l := f.agentLabels("bot_agent_outcomes_total", agentOf(ev), p)
 		l["result"] = ev.Result.String()
 		f.series.add("bot_agent_outcomes_total", p.labels(l), 1)
@@ -195,32 +219,25 @@ func (f *model) isLateForItsChat(ev timedEvent, key ChatKey) bool {
 	return ok && f.clock.Sub(end.applied) <= reorderWindow && !ev.at.After(end.at)
 }
 
-// chatEnd records a chat.ended event that closed a started chat.
+// chatEnd records a chat.ended event that closed a chat.
 type chatEnd struct {
 	at      time.Time // event time
 	applied time.Time // stream time when the event was applied
-
-	escalated     bool
-	noPostscripts bool // this or a later chat.ended event left a message that needed an answer
 }
 
 // end handles a chat.ended event by closing the chat.
 func (f *model) end(c *chat, ev timedEvent) {
+	end := chatEnd{at: ev.at, applied: f.clock}
 	if c.started {
-		f.ended[c.key] = chatEnd{at: ev.at, applied: f.clock, escalated: c.isEscalated()}
-	}
-	if end, ok := f.ended[c.key]; ok && c.needsAnswer() {
-		end.noPostscripts = true
 		f.ended[c.key] = end
 	}
-	reported := ""
-	if ev.Transferred {
-		reported = "transferred"
+	switch {
+	case c.isEscalated(), c.isInCase(), c.started && !c.needsAnswer():
+		f.postscriptsAfter[c.key] = end
+	case c.userMessages > 0:
+		delete(f.postscriptsAfter, c.key)
 	}
-	if ev.Resolved {
-		reported = "resolved"
-	}
-	f.closeChat(c, "explicit", reported)
+	f.closeChat(c, "explicit", &ev)
 }
 
 func senderOf(kind string) string {

@@ -5,8 +5,7 @@ import (
 	"time"
 )
 
-// reorderWindow is how long two related events may arrive in the wrong order and still be matched,
-// such as an answer that arrives before its question. It is measured in stream time.
+// reorderWindow is how far a chat.ended event or an answer may overtake an earlier event that still belongs to it.
 const reorderWindow = 10 * time.Second
 
 // message is a sender's latest message in an open chat. Further events with the same message ID,
@@ -20,17 +19,8 @@ type message struct {
 // answer is a bot message that is not proactive.
 type answer struct {
 	*message
-	at      time.Time // event time
-	applied time.Time // stream time when the message was applied
-	used    bool      // whether it answered a user message
-}
-
-// acceptance is a handover.accepted event or a message from a human agent.
-type acceptance struct {
-	at      time.Time // event time
-	applied time.Time // stream time when the event was applied
-	used    bool      // whether it has been matched to a takeover request
-	message bool
+	at   time.Time // event time
+	used bool      // whether it answered a user message
 }
 
 // reply is the bot's latest sequence of non-proactive messages with no user message or click
@@ -99,23 +89,34 @@ func (f *model) applyFirstPart(ev timedEvent, c *chat, m *message, seen *seenUse
 	switch {
 	case c == nil: // the chat has already ended
 	case sender == "user":
-		f.userWrote(c, ev)
+		f.applyUserMessage(c, ev)
 		if ev.Input.String() != "button" { // pressing a button also sends a message, which must not erase the click
 			c.clickedForHelp = false
 		}
 	case sender == "operator":
 		f.accept(c, ev)
+		// Decision: Before the start, the answer removes all user messages, including a "thanks" that the bot has answered.
+		if !c.started && len(c.unanswered) > 0 {
+			c.userMessages = 0
+			c.reply.ended = false
+		}
 		f.answer(c, ev, sender)
 	case ev.Proactive:
-		c.proactive = c.proactive || !c.started
+		if !c.started && (!c.isInCase() || !c.userWrote) {
+			c.proactive = true
+		}
 	default:
 		m.followsFallback = c.reply.isFallback() && ev.at.Sub(c.lastAnswer.at) < longPause && !c.isEscalated()
 		if c.reply.ended {
 			c.reply = reply{}
 		}
 		c.reply.messages = append(c.reply.messages, m)
-		c.lastAnswer = &answer{message: m, at: ev.at, applied: f.clock, used: len(c.unanswered) > 0}
+		c.lastAnswer = &answer{message: m, at: ev.at, used: len(c.unanswered) > 0}
 		f.answer(c, ev, sender)
+		repliesToUser := c.lastAnswer.used || c.clickedSinceOperator
+		if c.started && repliesToUser && !ev.at.Before(c.lastOperatorTime()) {
+			c.steppedIn = nil
+		}
 	}
 }
 
@@ -125,7 +126,7 @@ func (f *model) answer(c *chat, ev timedEvent, sender string) {
 	switch {
 	case len(c.unanswered) == 0:
 	case sender == "bot" && c.isStale(ev):
-		c.operatorPresent = false
+		c.operatorInChat = false
 	default:
 		f.respond(c, sender, c.unanswered[0], ev.at)
 	}
@@ -139,7 +140,7 @@ func (c *chat) isStale(ev timedEvent) bool {
 		return false
 	}
 	isNudge := func(at time.Time) bool { return at.Sub(first) >= longPause }
-	return c.waits || c.operatorPresent || c.isTypedRating || c.isOldThanks || slices.ContainsFunc(c.unanswered, isNudge)
+	return c.waits || c.operatorInChat || len(c.steppedIn) > 0 || c.isTypedRating || c.isOldThanks || slices.ContainsFunc(c.unanswered, isNudge)
 }
 
 // respond records a response time. An answer from the bot implies that the human agent has left the
@@ -147,40 +148,56 @@ func (c *chat) isStale(ev timedEvent) bool {
 func (f *model) respond(c *chat, sender string, from, to time.Time) {
 	f.series.observe("bot_response_seconds", f.currentPair(c).labels(labels{"sender": sender}), secondsBetween(from, to))
 	if sender == "bot" {
-		c.operatorPresent = false
+		c.operatorInChat = false
 	}
 }
 
 // isOvertaken reports whether the answer to a user message arrived before that message. The bot's last message must not have
-// answered anything yet, must have arrived at most 10 s of stream time ago, and must have a later event time.
+// answered anything yet, and must have a later event time.
 //
 // Decision: Only the bot's last message is considered, even if a human agent has written since.
-func (f *model) isOvertaken(c *chat, ev timedEvent) bool {
-	last := c.lastAnswer
-	return last != nil && !last.used && f.clock.Sub(last.applied) <= reorderWindow && last.at.After(ev.at)
+func (c *chat) isOvertaken(ev timedEvent) bool {
+	return c.precedesLastAnswer(ev) && !c.lastAnswer.used
 }
 
-// userWrote records a user message, which may be the echo of a click. The message waits for an answer, unless it is the only
-// one and its answer has overtaken it. That answer becomes the only message of the bot's latest reply.
+// precedesLastAnswer reports whether no message needs an answer, and the bot's last message is later than a user message.
+func (c *chat) precedesLastAnswer(ev timedEvent) bool {
+	return !c.needsAnswer() && c.lastAnswer != nil && c.lastAnswer.at.After(ev.at)
+}
+
+// isAlreadyAnswered reports whether a user message belongs to the questions that the bot's last message answered.
+func (c *chat) isAlreadyAnswered(ev timedEvent) bool {
+	if !c.precedesLastAnswer(ev) || !c.lastAnswer.used {
+		return false
+	}
+	return c.lastAnswer.at.Sub(ev.at) <= reorderWindow || !ev.at.After(c.lastQuestion)
+}
+
+// applyUserMessage records a user message, which may be the echo of a click. The message waits for an answer, unless
+// its answer has overtaken it. That answer becomes the only message of the bot's latest reply.
 //
 // Decision: That reply starts now, so a click that came before the user message does not end it.
-func (f *model) userWrote(c *chat, ev timedEvent) {
+func (f *model) applyUserMessage(c *chat, ev timedEvent) {
 	c.userMessages++
+	c.userWrote = true
 	c.reply.ended = true
+	if c.isAlreadyAnswered(ev) {
+		return
+	}
 	if c.needsAnswer() {
 		c.unanswered = append(c.unanswered, ev.at)
 		return
 	}
 	f.series.add("bot_questions_total", f.currentPair(c).labels(nil), 1)
+	isOvertaken := c.isOvertaken(ev)
 	c.isTypedRating = false
 	c.isOldThanks = false
 	c.unanswered = []time.Time{ev.at}
-	if f.isOvertaken(c, ev) {
+	c.lastQuestion = ev.at
+	if isOvertaken {
 		f.respond(c, "bot", ev.at, c.lastAnswer.at)
 		c.unanswered = nil
 		c.lastAnswer.used = true
 		c.reply = reply{messages: []*message{c.lastAnswer.message}}
-		return
 	}
-	c.lastQuestion = ev.at
 }

@@ -3,6 +3,7 @@ package reference
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -28,13 +29,18 @@ type chat struct {
 	visitor     string    // see keepVisitor
 	contact     *contact  // nil until the chat belongs to a person
 
-	started       bool // a user action, or a reaction to a postscript, has started the chat
-	hasPostscript bool // the chat starts if somebody reacts
-	proactive     bool // the bot sent a proactive message before the chat started
-	userMessages  int
+	started      bool
+	openedInCase bool
+	proactive    bool // the bot sent a proactive message before the chat started
+	userWrote    bool
+	userClicked  bool
+	userMessages int  // excludes typed ratings, and the messages that a human agent answered before the chat started
+	leftRun      bool // see finishRun
+	runSucceeded bool // since the user's last action
 
 	unanswered     []time.Time         // times of the unanswered user messages
-	lastQuestion   time.Time           // the latest question whose answer did not overtake it
+	lastAction     time.Time           // the user's last action other than a request
+	lastQuestion   time.Time           // the latest message that counted as a question
 	isOldThanks    bool                // the first unanswered message is a postscript, and the next started the chat over a minute later
 	isTypedRating  bool                // the only unanswered message is a CSAT rating
 	lastMessage    map[string]*message // latest message by sender
@@ -44,17 +50,19 @@ type chat struct {
 	topic          string              // most recently reported topic, or empty
 	segment        string              // first reported segment, or empty
 
-	asked            bool // whether a handover to a human agent was requested, as a live takeover or as a ticket
-	askedWithTopic   bool // the request has been counted under a topic
-	askedForTakeover bool
-	askedUnknown     bool // a user who is not yet identified asked for a human agent
-	operatorTookPart bool // a human agent took part
-	operatorReplied  bool // a human agent replied to the first takeover request
-	firstTakeover    time.Time
-	waits            bool // a takeover request has not been accepted yet
-	waitingSince     time.Time
-	operatorPresent  bool // a human agent accepted a request, and the bot has not answered the user since
-	lastAcceptance   *acceptance
+	asked                bool // whether a handover to a human agent was requested, as a live takeover or as a ticket
+	handedOver           bool // the chat has been counted as a chat with a handover
+	clickedSinceOperator bool
+	askedWithTopic       bool // the handover has been counted under a topic
+	askedForTakeover     bool
+	askedUnknown         bool // a user who is not yet identified asked for a human agent
+	operatorReplied      bool // a human agent replied to the first takeover request
+	firstTakeover        time.Time
+	waits                bool // a takeover request has not been accepted yet
+	waitingSince         time.Time
+	operatorInChat       bool // a human agent accepted a request, and the bot has not answered the user since
+	operatorEvents       []operatorEvent
+	steppedIn            []operatorEvent // the events that accepted nothing, since the bot last resumed the chat
 
 	positive, negative int // number of messages with a positive or negative rating in this chat
 }
@@ -75,10 +83,11 @@ func (f *model) find(key ChatKey) *chat {
 // Decision: The new chat is never evicted, even if it has the shortest timeout.
 func (f *model) open(ev timedEvent, key ChatKey, p pair) *chat {
 	for len(f.chats) >= f.opt.MaxChats {
-		f.closeChat(slices.MinFunc(f.chats, f.byDue), "evicted", "")
+		f.closeChat(slices.MinFunc(f.chats, f.byDue), "evicted", nil)
 	}
 	f.sessions++
 	c := &chat{key: key, pair: p, session: f.sessions, lastMessage: map[string]*message{}, first: ev.at, last: ev.at, lastClock: f.clock}
+	c.openedInCase = f.caseOf(key) != nil
 	f.chats = append(f.chats, c)
 	return c
 }
@@ -97,10 +106,13 @@ func (f *model) recordActivity(c *chat, ev timedEvent) {
 	c.lastClock = f.clock
 }
 
-// timeout returns the idle timeout of the chat's channel. After a takeover request, the result is
-// at least OperatorTimeout.
+// timeout returns the idle timeout of the chat's channel. It is shorter on a messenger while the user
+// waits, and at least OperatorTimeout in a handover.
 func (f *model) timeout(c *chat) time.Duration {
 	timeout := cmp.Or(timeoutOf(c.key.Channel), f.opt.IdleTimeout)
+	if f.opt.isMessenger(c.key.Channel) && (c.waits || c.needsAnswer()) {
+		timeout = min(timeout, day)
+	}
 	if c.askedForTakeover {
 		timeout = max(timeout, f.opt.OperatorTimeout)
 	}
@@ -130,7 +142,7 @@ func (f *model) closeIdleChats() {
 		return cmp.Or(f.due(a).Compare(f.due(b)), a.last.Compare(b.last), f.byDue(a, b))
 	}) {
 		if !f.due(c).After(f.clock) {
-			f.closeChat(c, "idle", "")
+			f.closeChat(c, "idle", nil)
 		}
 	}
 }
@@ -141,10 +153,31 @@ func (f *model) isTooLateFor(c *chat, ev timedEvent) bool {
 	return ev.at.Sub(c.last) >= f.timeout(c)
 }
 
+// comesBack reports whether a user returns to a messenger after a pause that ends the chat.
+func (f *model) comesBack(c *chat, ev timedEvent) bool {
+	const pause = 4 * time.Hour
+	channel := c.key.Channel
+	if !f.opt.isMessenger(channel) || strings.EqualFold(channel, "email") || cmp.Or(timeoutOf(channel), f.opt.IdleTimeout) > day {
+		return false
+	}
+	if ev.kind != "message.user" && (ev.kind != "element.clicked" || !ev.Operator) {
+		return false
+	}
+	botWroteRecently := c.lastAnswer != nil && ev.at.Sub(c.lastAnswer.at) < pause
+	if botWroteRecently || ev.at.Sub(c.last) < pause || ev.at.Sub(c.lastOperatorTime()) < pause {
+		return false
+	}
+	if !c.started {
+		return !c.proactive
+	}
+	return !c.needsAnswer() && !c.waits && (!c.asked || len(c.operatorEvents) > 0)
+}
+
 // start counts a chat as started. It forgets the CSAT rating of any earlier chat with the same ID, so
 // that the new chat can be rated afresh.
 func (f *model) start(c *chat, ev timedEvent) {
 	c.started = true
+	f.leaveCase(c, ev)
 	f.csat = slices.DeleteFunc(f.csat, func(v *csatRating) bool { return v.key == c.key })
 	f.forgetSegments(func(s closedSegment) bool { return s.key == c.key })
 	initiator := "user"
@@ -157,29 +190,34 @@ func (f *model) start(c *chat, ev timedEvent) {
 	f.series.add("bot_chats_started_total", f.currentPair(c).labels(labels{"initiator": initiator}), 1)
 }
 
-// closeChat removes a chat and counts its results. The last argument is the outcome from the
-// chat.ended event, or empty if there is none. A chat in which the user never acted has no results,
-// except that a proactive message in it is counted as ignored.
-func (f *model) closeChat(c *chat, reason, reported string) {
+// closeChat removes a chat and counts its results. end is the chat.ended event, or nil. A chat that never
+// started has no results, except for those of a proactive message or a late acceptance.
+func (f *model) closeChat(c *chat, reason string, end *timedEvent) {
 	f.chats = slices.DeleteFunc(f.chats, func(one *chat) bool { return one == c })
+	f.settleLateAcceptance(c, end)
+	f.updateCase(c, end)
 	if !c.started {
+		result := "ignored"
+		if c.isInCase() && (c.userWrote || c.userClicked) {
+			result = "replied"
+		}
 		if c.proactive {
-			f.series.add("bot_outreach_total", c.pair.labels(labels{"result": "ignored"}), 1)
+			f.series.add("bot_outreach_total", c.pair.labels(labels{"result": result}), 1)
 		}
 		return
 	}
 	l := c.pair.labels(nil)
 	f.series.add("bot_chats_ended_total", c.pair.labels(labels{"reason": reason}), 1)
-	f.series.add("bot_chats_outcome_total", c.pair.labels(labels{"outcome": c.outcome(reported)}), 1)
-	f.countTopic(c, c.outcome(reported))
-	f.countSegmentChat(c, c.outcome(reported))
+	f.series.add("bot_chats_outcome_total", c.pair.labels(labels{"outcome": c.outcome(end)}), 1)
+	f.countTopic(c, c.outcome(end))
+	f.countSegmentChat(c, c.outcome(end))
 	f.series.add("bot_chats_feedback_total", c.pair.labels(labels{"mix": c.mix()}), 1)
 	f.series.observe("bot_chat_duration_seconds", l, secondsBetween(c.first, c.last))
 	f.series.observe("bot_chat_user_messages", l, float64(c.userMessages))
 	if c.waits {
 		f.series.add("bot_handover_unanswered_total", l, 1)
 	}
-	f.closeContact(c, c.outcome(reported))
+	f.closeContact(c, c.outcome(end))
 }
 
 // countTopic counts a closed chat in bot_topic_chats_total, if the chat has a topic. A new topic
@@ -192,20 +230,29 @@ func (f *model) countTopic(c *chat, outcome string) {
 	f.series.add("bot_topic_chats_total", c.pair.labels(labels{"topic": topic, "outcome": outcome}), 1)
 }
 
-func (c *chat) isEscalated() bool { return c.asked || c.operatorTookPart }
+func (c *chat) isEscalated() bool { return c.asked || len(c.operatorEvents) > 0 }
 
-func (c *chat) outcome(reported string) string {
+func (c *chat) outcome(end *timedEvent) string {
 	switch {
 	case c.isEscalated():
 		return "escalated"
 	case c.userMessages == 0:
 		return "unengaged"
-	case reported != "":
-		return reported
-	case c.needsAnswer() || c.reply.isFallback():
+	case end != nil && end.Resolved:
+		return "resolved"
+	case end != nil && end.Transferred:
+		return "transferred"
+	case c.needsAnswer() || c.reply.isFallback() || c.leftRun:
 		return "abandoned"
 	}
 	return "contained"
+}
+
+// finishRun records whether the user has left the last run of an AI agent or workflow.
+func (c *chat) finishRun(ev timedEvent) {
+	result := ev.Result.String()
+	c.runSucceeded = c.runSucceeded || result == "success"
+	c.leftRun = result == "dropped" && !c.runSucceeded && !c.reply.ended
 }
 
 // mix returns the "mix" label of bot_chats_feedback_total, such as "only_positive". It summarizes

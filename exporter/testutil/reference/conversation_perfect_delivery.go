@@ -7,13 +7,14 @@ import (
 	"time"
 )
 
-// QuietStories generates the same kind of conversations as Stories, but with perfect delivery.
+// QuietStories generates the same kind of conversations as Stories and DeskStories, but with perfect delivery.
 // Every event is stored at its event time, and each chat has a single user. users[i] is the user of
 // messages[i]. Long gaps are filled with empty [Tick] messages, so that they do not look like clock
 // jumps.
 func QuietStories(seed int64, lines int) (messages []Message, users []string) {
 	s := newStories(seed)
-	events := s.generate(lines)
+	s.generate(lines / 2)
+	events := s.generateForDesk(lines)
 	slices.SortStableFunc(events, func(a, b storyEvent) int { return a.at.Compare(b.at) })
 	clock := events[0].at
 	for i, ev := range events {

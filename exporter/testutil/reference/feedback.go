@@ -20,9 +20,10 @@ type ratedMessage struct {
 
 // csatRating is the remembered CSAT rating of a chat. model.csat is ordered from oldest to newest.
 type csatRating struct {
-	key   ChatKey
-	score int
-	last  time.Time // stream time when the rating was last submitted
+	key     ChatKey
+	score   int // 0 if the user has not answered
+	offered bool
+	last    time.Time // stream time when the survey was last offered or answered
 }
 
 // expireRatings forgets messages and CSAT ratings that have not been sent or rated for the duration
@@ -143,24 +144,40 @@ func (f *model) countAgentFeedback(m *ratedMessage, ev timedEvent, p pair) {
 // Decision: CSAT ratings have their own table, with the same size limit as the table of messages.
 func (f *model) applyCSAT(key ChatKey, ev timedEvent, p pair) {
 	score := 1 + int(math.Floor(4*float64(ev.Score-1)/float64(ev.Scale-1)+0.5))
-	v := &csatRating{key: key, score: score}
+	v := f.touchSurvey(key)
 	f.addCSAT(p, score, 1)
+	if v.score == 0 {
+		f.series.observe("bot_csat_score", p.labels(nil), float64(score))
+	} else {
+		f.addCSAT(p, v.score, -1)
+	}
+	if v.score != 0 && v.score != score {
+		f.series.add("bot_csat_changes_total", p.labels(labels{"from": fmt.Sprint(v.score), "to": fmt.Sprint(score)}), 1)
+	}
+	if v.score != score {
+		f.countSegmentVote(key, ev, p, v.score, score)
+	}
+	v.score = score
+}
+
+// offerSurvey counts the survey of the most recently started chat with the given key, unless it is a reminder.
+func (f *model) offerSurvey(key ChatKey, p pair) {
+	if v := f.touchSurvey(key); !v.offered {
+		v.offered = true
+		f.series.add("bot_csat_offered_total", p.labels(nil), 1)
+	}
+}
+
+// touchSurvey returns the record of a chat's survey and marks it as most recently used.
+func (f *model) touchSurvey(key ChatKey) *csatRating {
+	v := &csatRating{key: key}
 	if i := slices.IndexFunc(f.csat, func(v *csatRating) bool { return v.key == key }); i >= 0 {
 		v = f.csat[i]
-		f.addCSAT(p, v.score, -1)
 		f.csat = slices.Delete(f.csat, i, i+1)
-		if v.score != score {
-			f.series.add("bot_csat_changes_total", p.labels(labels{"from": fmt.Sprint(v.score), "to": fmt.Sprint(score)}), 1)
-			f.countSegmentVote(key, ev, p, v.score, score)
-			v.score = score
-		}
-	} else {
-		f.series.observe("bot_csat_score", p.labels(nil), float64(score))
-		f.countSegmentVote(key, ev, p, 0, score)
 	}
 	v.last = f.clock
-	f.csat = append(f.csat, v)
-	f.csat = latest(f.csat, f.opt.FeedbackMax)
+	f.csat = latest(append(f.csat, v), f.opt.FeedbackMax)
+	return v
 }
 
 // addCSAT adds n ratings with the given score to the CSAT gauges.

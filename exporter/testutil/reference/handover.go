@@ -1,6 +1,25 @@
 package reference
 
-import "time"
+import (
+	"slices"
+	"time"
+)
+
+// operatorEvent is a handover.accepted event or a message from a human agent.
+type operatorEvent struct {
+	at      time.Time
+	message bool
+}
+
+// lastOperatorTime returns the latest time of an event of a human agent, or zero.
+func (c *chat) lastOperatorTime() (last time.Time) {
+	for _, o := range c.operatorEvents {
+		if o.at.After(last) {
+			last = o.at
+		}
+	}
+	return last
+}
 
 // request counts a user's request for a human agent. The chat argument is nil if the chat has
 // already ended. The *seenUser argument is nil if the user is unknown.
@@ -10,28 +29,50 @@ func (f *model) request(c *chat, ev timedEvent, seen *seenUser, p pair) {
 	if seen != nil {
 		seen.user.asked(seen.at)
 	}
-	if c == nil {
+	if c != nil && seen == nil {
+		c.askedUnknown = true // the request is attributed later, once an event identifies the chat's user
+	}
+	if c == nil || !c.started {
 		return
 	}
-	if !c.asked { // count each chat once, labeled by how its first request was made
-		c.asked = true
+	c.asked = true
+	f.countHandover(c, via, p)
+	if via == "takeover" {
+		f.requestTakeover(c, ev)
+	}
+}
+
+// countHandover counts each chat once, labeled by its first handover.
+func (f *model) countHandover(c *chat, via string, p pair) {
+	if !c.handedOver {
+		c.handedOver = true
 		f.series.add("bot_handover_chats_total", p.labels(labels{"via": via}), 1)
 		f.countTopicHandover(c, p)
 	}
-	if seen == nil {
-		c.askedUnknown = true // the request is attributed later, once an event identifies the chat's user
+}
+
+// takeOverUnasked counts the handover of a started chat in which a human agent has acted, unless a request has done so. The user
+// counts as having asked at their last activity, or at their next activity if they have not been seen yet.
+func (f *model) takeOverUnasked(c *chat, id identity, p pair) {
+	if c.handedOver {
+		return
 	}
-	if via == "takeover" {
-		f.requestTakeover(c, ev)
+	f.countHandover(c, "takeover", p)
+	device := f.peekLabel("device", id.device, f.opt.MaxDevices)
+	browser := f.peekLabel("browser", id.browser, f.opt.MaxBrowsers)
+	if u := f.users[userKey{personKey{c.key.Bot, c.key.Channel, id.user}, device, browser}]; u != nil {
+		u.lastAsked = max(u.lastAsked, u.lastHour)
+	} else {
+		c.askedUnknown = true
 	}
 }
 
 // topicHandovers has its own limit of topics, and counts no overflows.
 const topicHandovers = "bot_topic_handovers_total"
 
-// countTopicHandover counts a chat once, as soon as it has both a handover request and a topic.
+// countTopicHandover counts a chat once, as soon as it has both a handover and a topic.
 func (f *model) countTopicHandover(c *chat, p pair) {
-	if !c.asked || c.topic == "" || c.askedWithTopic {
+	if !c.handedOver || c.topic == "" || c.askedWithTopic {
 		return
 	}
 	c.askedWithTopic = true
@@ -65,40 +106,67 @@ func (c *chat) isNotice(request timedEvent) bool {
 // requestTakeover makes the chat wait for a human agent, unless it is already waiting or an agent
 // is present.
 //
-// The agent's acceptance may have arrived before the request, in which case the wait ends
-// immediately. This requires that the acceptance is still unmatched, arrived at most 10 s ago, and
-// did not happen before the request.
+// If an agent has stepped in, the request does not wait. It is accepted at once if the agent's event has only overtaken it.
 func (f *model) requestTakeover(c *chat, ev timedEvent) {
 	if !c.askedForTakeover {
 		c.askedForTakeover = true
 		c.firstTakeover = ev.at
 	}
-	if c.waits || c.operatorPresent {
+	f.forgetCase(c.key)
+	if c.waits || c.operatorInChat {
 		return
 	}
-	last := c.lastAcceptance
-	if last == nil || last.used || f.clock.Sub(last.applied) > reorderWindow || last.at.Before(ev.at) {
+	if c.isAutomaticReaction(ev) {
+		last := operatorEvent{at: c.lastOperatorTime(), message: c.steppedIn[len(c.steppedIn)-1].message}
+		c.steppedIn = nil
+		if !last.at.Before(ev.at) {
+			c.steppedIn = []operatorEvent{last}
+		}
+	}
+	if len(c.steppedIn) == 0 {
 		c.waits = true
 		c.waitingSince = ev.at
 		return
 	}
-	last.used = true
-	f.takeOver(c, ev.at, last.at)
-	if last.message {
-		f.replied(c, last.at)
+	events := c.steppedIn
+	c.steppedIn = nil
+	c.operatorInChat = true
+	if !events[0].at.Before(ev.at) {
+		f.takeOver(c, ev.at, events[0].at)
 	}
+	switch i := slices.IndexFunc(events, func(o operatorEvent) bool { return o.message }); {
+	case i < 0:
+	case events[i].at.Before(ev.at): // the user has not waited for a response
+		c.operatorReplied = true
+	default:
+		f.replied(c, events[i].at)
+	}
+}
+
+// isAutomaticReaction reports whether a human agent stepped in at most 10 s before a request, and the user's last action or the bot's
+// last message is as recent. Only an event of the agent that is not earlier than the request counts then.
+func (c *chat) isAutomaticReaction(request timedEvent) bool {
+	isRecent := func(at time.Time) bool { return request.at.Sub(at) <= sameTurn }
+	if len(c.steppedIn) == 0 || !c.steppedIn[0].at.Before(request.at) || !isRecent(c.steppedIn[0].at) {
+		return false
+	}
+	return isRecent(c.lastAction) || c.lastAnswer != nil && isRecent(c.lastAnswer.at)
 }
 
 // accept records that a human agent accepted the chat or wrote in it. Either event ends the user's
 // wait.
 func (f *model) accept(c *chat, ev timedEvent) {
-	c.operatorTookPart = true
-	c.lastAcceptance = &acceptance{at: ev.at, applied: f.clock, used: c.waits, message: ev.kind == "message.operator"}
+	o := operatorEvent{at: ev.at, message: ev.kind == "message.operator"}
+	c.operatorEvents = append(c.operatorEvents, o)
+	c.clickedSinceOperator = c.clickedSinceOperator && !c.started
 	if c.waits {
 		c.waits = false
 		f.takeOver(c, c.waitingSince, ev.at)
+	} else {
+		c.steppedIn = append(c.steppedIn, o)
 	}
-	if ev.kind == "message.operator" && c.askedForTakeover {
+	f.acceptMissedRequest(c, ev)
+	if o.message && c.askedForTakeover {
 		f.replied(c, ev.at)
 	}
 }
@@ -106,11 +174,10 @@ func (f *model) accept(c *chat, ev timedEvent) {
 // takeOver records the wait time and marks the human agent as present.
 func (f *model) takeOver(c *chat, from, to time.Time) {
 	f.series.observe("bot_handover_wait_seconds", f.currentPair(c).labels(nil), secondsBetween(from, to))
-	c.operatorPresent = true
+	c.operatorInChat = true
 }
 
 // replied records how long the user waited for the first message from a human agent, once per chat.
-// The wait starts at the chat's first takeover request.
 func (f *model) replied(c *chat, at time.Time) {
 	if !c.operatorReplied {
 		c.operatorReplied = true

@@ -81,6 +81,8 @@ func timeoutOf(channel string) time.Duration {
 		return 30 * time.Minute
 	case channel == "voice":
 		return 2 * time.Hour
+	case channel == "email":
+		return 3 * day
 	case slices.Contains(messengers, channel):
 		return 24 * time.Hour
 	}

@@ -7,57 +7,91 @@ const (
 	sameTurn  = 10 * time.Second // the longest time from a typed rating to its event, and between a notice and its request
 )
 
-// isPostscript reports whether an event came soon after a chat.ended event that left no message unanswered.
+// isPostscript reports whether an event came soon after a chat.ended event that allows postscripts.
 func (f *model) isPostscript(ev timedEvent, key ChatKey) bool {
-	end, ok := f.ended[key]
-	if !ok || end.noPostscripts {
+	end, ok := f.postscriptsAfter[key]
+	return ok && f.clock.Sub(end.applied) < longPause && ev.at.Sub(end.at) < longPause
+}
+
+// isOperatorPresent reports whether a human agent has acted in the chat before the event, and recently.
+func (c *chat) isOperatorPresent(ev timedEvent) bool {
+	return len(c.operatorEvents) > 0 && c.operatorEvents[0].at.Before(ev.at) && ev.at.Sub(c.lastOperatorTime()) < longPause
+}
+
+func (f *model) isForDesk(c *chat, ev timedEvent) bool {
+	return c.isInCase() && (f.isQueued(c, ev) || len(c.operatorEvents) > 0 || f.caseHadOperator(c))
+}
+
+// holdsOnlyThanks reports whether a chat with the given number of user messages is no more than a "thanks".
+func (f *model) holdsOnlyThanks(c *chat, ev timedEvent, messages int) bool {
+	if messages > 1 {
 		return false
 	}
-	return f.clock.Sub(end.applied) < longPause && ev.at.Sub(end.at) < longPause
+	if c.isOperatorPresent(ev) {
+		return true
+	}
+	return f.isPostscript(ev, c.key) && (f.opt.isMessenger(ev.Channel) || f.caseHadOperator(c))
 }
 
-// isAgentsGoodbye reports whether an event is a human agent's postscript to an escalated chat, which opens no chat.
-func (f *model) isAgentsGoodbye(ev timedEvent, key ChatKey) bool {
-	return ev.kind == "message.operator" && f.isPostscript(ev, key) && f.ended[key].escalated
-}
+// isReaction reports whether the next event follows a user message or click that nobody has answered.
+func (c *chat) isReaction() bool { return c.reply.ended }
 
-// startIfDue starts a chat at the user's first action, or at the reaction to a postscript.
+// startIfDue is called for each event of a chat that has not started, before the event is applied.
 //
-// Decision: A further part of a message neither starts a chat nor is a reaction.
-//
-// Decision: If the user repeats a postscript within 30 minutes, the chat begins with the first of the two messages.
+// Decision: A further part of a message starts no chat.
 func (f *model) startIfDue(c *chat, ev timedEvent) {
 	if c.isPart(ev) {
 		return
 	}
-	if !ev.is(userActionKinds...) {
-		if c.hasPostscript && isReaction(ev) {
-			f.start(c, ev)
+	if ev.is(userActionKinds...) {
+		if !c.needsAnswer() || ev.at.Sub(c.unanswered[0]) >= longPause {
+			c.first = ev.at
 		}
-		return
+		if ev.kind == "message.user" && c.needsAnswer() && ev.at.Sub(c.unanswered[0]) > time.Minute {
+			c.isOldThanks = true
+		}
 	}
-	if !c.needsAnswer() || ev.at.Sub(c.unanswered[0]) >= longPause {
-		c.first = ev.at
-	}
-	c.isOldThanks = ev.kind == "message.user" && c.needsAnswer() && ev.at.Sub(c.unanswered[0]) > time.Minute
-	switch {
-	case !ev.is("message.user", "element.clicked"), !f.isPostscript(ev, c.key):
+	if f.starts(c, ev) {
 		f.start(c, ev)
-	case ev.kind == "message.user" && (c.needsAnswer() || f.isOvertaken(c, ev)):
-		f.start(c, ev)
-	default:
-		c.hasPostscript = true
 	}
 }
 
-func isReaction(ev timedEvent) bool {
+// starts reports whether an event starts its chat.
+func (f *model) starts(c *chat, ev timedEvent) bool {
 	switch ev.kind {
+	case "chat.started":
+		return true
+	case "handover.requested":
+		return !c.isOperatorPresent(ev) || f.isPostscript(ev, c.key) && f.isCaseClosed(c)
+	case "element.clicked":
+		return !f.isPostscript(ev, c.key) && !f.isForDesk(c, ev)
+	case "message.user":
+		return f.messageStarts(c, ev)
 	case "message.bot":
-		return !ev.Proactive
+		return !ev.Proactive && c.isReaction() && !f.holdsOnlyThanks(c, ev, c.userMessages)
+	case "message.operator", "handover.accepted":
+		return c.isReaction() && !c.isInCase()
 	case "chat.ended":
-		return ev.Resolved || ev.Transferred
+		isResolvedByBot := ev.Resolved && !c.isInCase() && !f.holdsOnlyThanks(c, ev, c.userMessages)
+		return c.isReaction() && (ev.Transferred || isResolvedByBot)
 	}
-	return ev.is("message.operator", "handover.accepted")
+	return false
+}
+
+// messageStarts reports whether a user message starts its chat.
+func (f *model) messageStarts(c *chat, ev timedEvent) bool {
+	if c.isOvertaken(ev) {
+		return !f.holdsOnlyThanks(c, ev, c.userMessages+1)
+	}
+	if !f.isForDesk(c, ev) {
+		return !f.isPostscript(ev, c.key) || c.userMessages > 0
+	}
+	isRepeated := c.needsAnswer() && ev.at.Sub(c.unanswered[0]) > time.Minute
+	if !isRepeated || len(c.operatorEvents) > 0 || f.isQueued(c, ev) {
+		return false
+	}
+	k := f.caseOf(c.key)
+	return k.closed || ev.at.Sub(k.lastOperator) >= day
 }
 
 // detectTypedRating makes the only unanswered user message a typed rating, if a csat.submitted event follows it closely.
@@ -76,6 +110,5 @@ func (c *chat) detectTypedRating(ev timedEvent) {
 		c.isTypedRating = true
 		c.userMessages--
 		c.reply.ended = false
-		c.hasPostscript = false
 	}
 }
