@@ -118,8 +118,8 @@ func hasSameMessages(stored, replayed tally, allowsMore bool) bool {
 	if stored.exceeds(replayed, messagesSeries) {
 		return false
 	}
-	// Many further messages fill every group of subjects, and would hide that a bot's subjects are gone.
-	allowsMore = allowsMore && !stored.exceeds(replayed, collectors.Messages.Name)
+	// Many further messages fill every group of subjects, and would hide that other subjects are gone.
+	allowsMore = allowsMore && !stored.hasEventsMissingIn(replayed)
 	messages := stored.sum(messagesSeries)
 	if messages > 0 && (allowsMore || messages == replayed.sum(messagesSeries)) {
 		return true
@@ -128,8 +128,7 @@ func hasSameMessages(stored, replayed tally, allowsMore bool) bool {
 	if stored.messages() == replayed.messages() || stored.sum(outcomes...) == replayed.sum(outcomes...) {
 		return true
 	}
-	hasMore := stored.sum(outcomes...) < replayed.sum(outcomes...)
-	return allowsMore && hasMore && !stored.exceeds(replayed, collectors.Events.Name)
+	return allowsMore && stored.sum(outcomes...) < replayed.sum(outcomes...)
 }
 
 // isMisread reports whether the mapping cannot read the messages of a day, such as because their format has changed since. One
@@ -140,9 +139,8 @@ func (c *comparison) isMisread(day Range) bool {
 	if stored.sum(collectors.Events.Name) > 0 && replayed.sum(collectors.Events.Name) == 0 {
 		return true
 	}
-	hasLoss := stored.exceeds(replayed, collectors.Events.Name) || stored.exceeds(replayed, collectors.Messages.Name)
 	rejected, _ := c.newlyDropped(day)
-	return hasLoss && rejected > 0
+	return rejected > 0 && stored.hasEventsMissingIn(replayed)
 }
 
 // newlyDropped returns the numbers of events in r that the stored days may have counted, but that the replay has rejected, or has
@@ -215,62 +213,12 @@ func (c *comparison) objection(day Range) Reason {
 		c.Chats.hasCutChats(day, mayBeCut),
 		c.countedIgnored(day),
 		(mayLackChats || !c.correctsMapping()) && c.droppedEvents(day),
-		mayLackChats && c.lostRatings(day):
+		mayLackChats && (c.lostRatings(day) || c.lostRepeatContacts(day)):
 		return lacksChats
+	case !c.correctsInput() && stored.exceeds(replayed, collectors.Events.Name): // No counting rule removes events.
+		return otherMessages
 	case !c.correctsMapping() && replayed.sum(collectors.LabelOverflow.Name) > overflow+overflow/10:
 		return otherLabels
 	}
 	return ""
-}
-
-// countedIgnored reports whether the replay may have counted duplicates, tests or replies to the help desk that only earlier messages
-// reveal, in the chats that close on a day.
-func (c *comparison) countedIgnored(day Range) bool {
-	day.From -= int64(c.Settings.LongestTimeout())
-	stored := c.stored.during(day)
-	replayed := c.replayed.during(day)
-	hasOtherDuplicates := stored.sum(collectors.EventsDuplicate.Name) != replayed.sum(collectors.EventsDuplicate.Name)
-	if hasOtherDuplicates && c.lacksMessagesWithin(day, int64(c.Settings.DedupWindow)) {
-		return true
-	}
-	hasMissedSome := stored[ignoredTests] > replayed[ignoredTests] || stored[casesSeries] > replayed[casesSeries]
-	return hasMissedSome && c.lacksMessagesWithin(day, int64(c.Settings.OriginRetention()))
-}
-
-// droppedEvents reports whether the replay has dropped events of chats that it does not know, and that may close on a day. A
-// correction can hide them in the totals, so it also looks for a loss that they explain in any metric of a bot and channel.
-func (c *comparison) droppedEvents(day Range) bool {
-	day.From -= int64(c.Settings.LongestTimeout())
-	rejected, unknown := c.newlyDropped(day)
-	dropped := rejected + unknown
-	if dropped == 0 {
-		return false
-	}
-	replayed := pairTally(c.Days, day)
-	for series, n := range pairTally(c.storedDays, day) {
-		if lost := n - replayed[series]; lost > 0 && lost <= dropped {
-			return true
-		}
-	}
-	return c.stored.during(day).exceeds(c.replayed.during(day), collectors.Events.Name)
-}
-
-// lostRatings reports whether the replay has counted ratings without the chats or the earlier ratings that they refer to.
-func (c *comparison) lostRatings(day Range) bool {
-	lostBadRatings := c.replayed.during(day)[badRatings] < c.stored.during(day)[badRatings]
-	if lostBadRatings && !c.correctsMapping() { // a mapping also decides on scores and outcomes
-		return true
-	}
-	stored := pairTally(c.storedDays, day)
-	replayed := pairTally(c.Days, day)
-	metrics := []string{collectors.FeedbackChanges.Name, collectors.CSATChanges.Name, collectors.SegmentCSATVotes.Name}
-	for series, n := range stored {
-		name, pair, _ := strings.Cut(series, labelSeparator)
-		messages := collectors.Messages.Name + labelSeparator + pair
-		isRenamed := stored[messages] > 0 && replayed[messages] == 0
-		if slices.Contains(metrics, name) && n > replayed[series] && !isRenamed {
-			return true
-		}
-	}
-	return false
 }

@@ -31,6 +31,7 @@ func TestWhichStepsHaveTheSameMessages(t *testing.T) {
 		"added stream":             {tally{botStream: 5, questions: 5}, tally{botStream: 5, deskStream: 1, questions: 6}, false, true},
 		"added stream hides loss":  {tally{botStream: 5, questions: 5}, tally{botStream: 4, deskStream: 1, questions: 5}, false, false},
 		"busy bot hides loss":      {tally{botStream: 1, hrMessages: 1}, tally{botStream: 9, questions: 9}, false, false},
+		"busy subject hides loss":  {tally{botStream: 1, ratings: 1}, tally{botStream: 9, questions: 9}, false, false},
 		"old, same events":         {tally{questions: 5}, tally{botStream: 5, questions: 5}, true, true},
 		"old, other rules":         {tally{questions: 5, ratings: 1}, tally{botStream: 6, questions: 5, ofUnknownChats: 1}, true, true},
 		"old, no longer ignored":   {tally{questions: 5, ignoredByMapping: 1}, tally{botStream: 6, questions: 5, ratings: 1}, true, true},

@@ -26,6 +26,11 @@ type Correction struct {
 // correctsMapping reports whether the user has declared the mapping of some stored days wrong.
 func (c *Correction) correctsMapping() bool { return c.IsRequested && c.Recount.OtherMappingUntil != 0 }
 
+// correctsInput is like correctsMapping, but includes the other settings that decide which events are counted.
+func (c *Correction) correctsInput() bool {
+	return c.correctsMapping() || c.IsRequested && c.Recount.InputChanged != 0
+}
+
 // Reason says why days are not replaced.
 type Reason string
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
@@ -17,7 +18,10 @@ var outcomes = []string{
 }
 
 // compared lists the metrics of a tally.
-var compared = append([]string{messagesSeries, casesSeries, collectors.Messages.Name, collectors.LabelOverflow.Name}, outcomes...)
+var compared = append([]string{
+	messagesSeries, casesSeries, collectors.Messages.Name, collectors.ChatsOutcome.Name, collectors.ChatsRecontacted.Name,
+	collectors.LabelOverflow.Name,
+}, outcomes...)
 
 // The names under which a tally has the visits and the badly rated chats.
 const (
@@ -33,6 +37,8 @@ var (
 	ofUnknownChats   = collectors.EventsIgnored.Name + labelSeparator + collectors.IgnoredUnknownChat
 	ignoredTests     = collectors.EventsIgnored.Name + labelSeparator + collectors.IgnoredTest
 )
+
+func eventsOf(kind event.Kind) string { return collectors.Events.Name + labelSeparator + kind.String() }
 
 func pairKey(bot, channel string) string { return bot + labelSeparator + channel }
 
@@ -65,6 +71,16 @@ func (t tally) exceeds(other tally, metric string) bool {
 		}
 	}
 	return false
+}
+
+// equals reports whether all series of a metric are the same as in the other tally.
+func (t tally) equals(other tally, metric string) bool {
+	return !t.exceeds(other, metric) && !other.exceeds(t, metric)
+}
+
+// hasEventsMissingIn reports whether the other tally has fewer events of some kind, or fewer messages of some bot, channel and sender.
+func (t tally) hasEventsMissingIn(other tally) bool {
+	return t.exceeds(other, collectors.Events.Name) || t.exceeds(other, collectors.Messages.Name)
 }
 
 // messages returns the number of messages, apart from ticks and messages that a mapping ignores. Unlike the number of counted

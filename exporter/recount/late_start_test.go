@@ -57,6 +57,14 @@ func TestDayThatDependsOnExpiredMessagesIsKept(t *testing.T) {
 			s.add(1.502, "short-1", "message.operator", "")
 			s.add(7.2, "short-1", "message.user", "")
 		}, append(daysFrom(0, 5), 7, 8)},
+		"repeated rating": {func(s *script) {
+			s.add(1.505, "short-1", "csat.submitted", `,"score":5`)
+			s.add(7.2, "short-1", "csat.submitted", `,"score":5`)
+		}, append(daysFrom(0, 5), 7)},
+		"late rating of an AI agent": {func(s *script) {
+			s.add(1.505, "short-1", "message.bot", `,"message":"m","agent":{"id":"faq"}`)
+			s.add(7.2, "short-1", "feedback.given", `,"message":"m","rating":"positive"`)
+		}, append(daysFrom(0, 5), 7)},
 		"late rating of a test": {func(s *script) {
 			s.add(1.6, "trial", "chat.started", `,"env":"test"`)
 			s.add(7.2, "trial", "csat.submitted", `,"score":1`)
@@ -290,5 +298,21 @@ func TestShorterMemoryRemovesNoRatings(t *testing.T) {
 	days := e.days()
 	require.Zero(t, e.recount(automatic).ReplacedDays)
 	require.Contains(t, keptDays(e.recount(requested)), 5)
+	requireSameDays(t, days, e.days())
+}
+
+func TestRepeatContactOfACutChatKeepsItsOutcome(t *testing.T) {
+	t.Parallel()
+	s := dailyChats(12)
+	s.add(1.9, "cut", "handover.requested", "")
+	for _, n := range []float64{2.6, 3.4, 6.2} {
+		s.add(n, "cut", "message.user", "")
+		s.add(n+0.001, "cut", "message.bot", "")
+	}
+	b := startBroker(t, s.sorted())
+	e := b.serve(t.TempDir(), withMapping(t, "."))
+	days := e.days()
+	b.purge("", 2)
+	require.Contains(t, keptDays(e.recount(automatic)), 6)
 	requireSameDays(t, days, e.days())
 }
