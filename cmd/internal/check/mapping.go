@@ -119,6 +119,9 @@ func (c *checker) checkForeign(where position, m *stream.Message) {
 		if isRepeated && outlastsWindow && c.filter.excluded == excluded && c.explainer.CountedAgain() {
 			t.mistakes.lateRepeats++
 		}
+		if c.filter.excluded == excluded {
+			c.countReleased()
+		}
 		t.addEvent(&e)
 		hasTime = hasTime || e.HasTime
 		hasIDs = hasIDs || out.HasOwnID

@@ -119,10 +119,7 @@ func (c *checker) rejectPending() {
 		if !lacksChats && !isNew[p.chat] {
 			continue
 		}
-		u.skipped[p.kind]--
-		if u.skipped[p.kind] == 0 {
-			delete(u.skipped, p.kind)
-		}
+		u.unskip(p.kind)
 		c.checkEvent(p.where, eventfile.Message{}, &event.Event{}, p.findings)
 	}
 }

@@ -239,3 +239,19 @@ func TestChatsThatAreLateOnlyAmongTheEarlierMessagesCauseOnlyAWarning(t *testing
 	warnings := strings.Join(c.trial.unknown.warnings(true, c.handoverSample()), "\n")
 	require.Contains(t, warnings, "3 chats begin with a user message that has nothing to inherit from")
 }
+
+func TestRequestsThatPrecedeTheirChatsAreCounted(t *testing.T) {
+	var events []sampleEvent
+	for n := range 30 {
+		chat := fmt.Sprint("early", n)
+		events = append(events, sampleEvent{n + 1, chat, "handover.requested", ""})
+		events = append(events, dialog(n+1, chat, allNames, "")...)
+		events = append(events, sampleEvent{n + 3, chat, "message.operator", ""})
+	}
+	input := sampleWith(40, "", events)
+	args := "- --mapping.file=" + testutil.TempFile(t, "m.jq", ".")
+	requireTotals(t, input, args, 0, 0)
+	out := transcript(t, input, args, "")
+	require.Contains(t, out, "30 handover requests (30 accepted)")
+	require.NotContains(t, out, "Possible problem")
+}

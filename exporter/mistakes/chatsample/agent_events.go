@@ -27,6 +27,13 @@ func (a *agentEvents) of(id uint64) agentEvent {
 	return agentEvent{}
 }
 
+// forget removes the event of a chat, if there is one.
+func (a *agentEvents) forget(id uint64) {
+	if e := a.slot(id); e.chat == id {
+		*e = agentEvent{}
+	}
+}
+
 // ObserveStray records a mapped event that found no chat to inherit from. It does not retain its argument.
 func (s *Sample) ObserveStray(e *event.Event, stored int64) {
 	s.own.addStray(e.Kind)
