@@ -112,7 +112,9 @@ func TestTakeoverWithoutRequestCountsOneHandoverAndNoWait(t *testing.T) {
 		"agent's event comes first": {ev(60, "message.operator", ""), withTime(0, ev(61, "message.user", fields)), withTime(2, ev(61, "message.bot", ""))},
 	} {
 		t.Run(name, func(t *testing.T) {
-			assertSeries(t, applyAndCompare(t, nil, append(lines, ev(1800, "chat.ended", ""))...), []string{
+			got := applyAndCompare(t, nil, append(lines, ev(1800, "chat.ended", ""))...)
+			assert.Equal(t, 1-total(got, "bot_handover_requests_total"), total(got, "bot_handover_unrequested_total"))
+			assertSeries(t, got, []string{
 				`bot_handover_chats_total{via="takeover"} 1`, `bot_topic_handovers_total{topic="billing"} 1`,
 				`bot_handover_users_active{window="1d"} 1`, `bot_user_returns_total 0`, `bot_handover_wait_seconds_count 0`,
 				`bot_handover_first_response_seconds_count 0`, `bot_handover_unanswered_total 0`,

@@ -214,6 +214,9 @@ func (f *model) closeChat(c *chat, reason string, end *timedEvent) {
 	f.series.add("bot_chats_feedback_total", c.pair.labels(labels{"mix": c.mix()}), 1)
 	f.series.observe("bot_chat_duration_seconds", l, secondsBetween(c.first, c.last))
 	f.series.observe("bot_chat_user_messages", l, float64(c.userMessages))
+	if c.isEscalated() && !c.asked {
+		f.series.add("bot_handover_unrequested_total", l, 1)
+	}
 	if c.waits {
 		f.series.add("bot_handover_unanswered_total", l, 1)
 	}
