@@ -97,7 +97,7 @@ func chatsBoard(b *board) {
 			"- **Unengaged**: the user sent no message.\n"+
 			"- **Resolved**: the bot marked the chat as resolved.\n"+
 			"- **Transferred**: the chat was passed to another bot.\n"+
-			"- **Abandoned**: the bot did not answer or did not understand the last user message, or the user left a workflow.\n"+
+			"- **Abandoned**: the bot did not answer or did not understand the last user message, or the user dropped a workflow.\n"+
 			"- **Contained**: any other chat. The bot answered, and no human agent was needed.").
 			partsOver(countAll(collectors.ChatsOutcome), outcomeLabel, chatOutcomes...).noValue(noClosedChats),
 	)
@@ -117,7 +117,7 @@ func chatsBoard(b *board) {
 		"- **Containment rate**: percentage of engaged chats that were neither escalated nor abandoned, without the chats that "+
 		"were transferred to another bot.\n"+
 		"- **Abandonment rate**: percentage of engaged chats in which the bot did not answer or did not understand the last user "+
-		"message.\n"+
+		"message, or the user dropped a workflow.\n"+
 		"- **Fallback rate**: percentage of bot messages, except proactive ones, saying that the bot did not understand.").
 		kpi("Chats", collectors.Chats, bar(primary)...).
 		incompleteColumn(collectors.ChatsOutcome).

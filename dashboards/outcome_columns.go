@@ -35,7 +35,7 @@ const finalChatsNote = "A closed chat counts as engaged if the user sent a messa
 // outcomeRatesNote describes the columns for the rates of outcomes as items of a list.
 const outcomeRatesNote = "- **Escalation rate**: percentage of engaged chats that were escalated, including ticket requests.\n" +
 	"- **Abandonment rate**: percentage of engaged chats in which the bot did not answer or did not understand the last user " +
-	"message.\n"
+	"message, or the user dropped a workflow.\n"
 
 // incomplete is the word that marks the rates of outcomes in a short time range.
 const incomplete = "incomplete"

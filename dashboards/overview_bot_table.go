@@ -27,7 +27,7 @@ func (b *board) botTable() *panel {
 		"- **Unanswered**: percentage of questions that neither the bot nor a human agent has answered. Consecutive messages from a user "+
 		"count as one question. A thank-you or a typed rating counts too, so a healthy bot can be above 0%.\n"+
 		"- **Fallback rate**: percentage of bot messages, except proactive ones, saying that the bot did not understand.\n"+
-		"- **Abandonment rate**: percentage of engaged chats that ended with an unanswered message or a fallback.\n"+
+		"- **Abandonment rate**: percentage of engaged chats that ended with an unanswered message, a fallback or a dropped workflow.\n"+
 		"- **Handover rate**: percentage of chats with a request for a human agent.\n"+
 		"- **Handover wait**: percentile of the wait for a human agent.\n"+
 		"- **LLM error rate**: percentage of LLM calls that failed.\n\n"+
