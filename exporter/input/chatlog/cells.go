@@ -28,6 +28,15 @@ func cleanName(cell string) string {
 	return "sha256:" + hex.EncodeToString(sum[:16])
 }
 
+// wholeNumber removes the ".0" that pandas appends to the IDs of a column with an empty cell.
+func wholeNumber(cell string) string {
+	digits, isFloat := strings.CutSuffix(cell, ".0")
+	if isFloat && digits != "" && strings.Trim(digits, "0123456789") == "" {
+		return digits
+	}
+	return cell
+}
+
 // looksLikeSentence reports whether a value is more likely a message than an ID or a person's name.
 func looksLikeSentence(v string) bool {
 	spaces := strings.Count(v, " ")

@@ -1,6 +1,7 @@
 package chatlog
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -84,4 +85,15 @@ func TestOnlyShortValuesThatAreNoSentencesAreLabels(t *testing.T) {
 		c := column{values: []string{"other", value}}
 		assert.Equal(t, want, c.hasLabel(isFallbackIntent), value)
 	}
+}
+
+func TestWholeNumbersAreOneID(t *testing.T) {
+	log := readText(t, "timestamp,chat_id,user_id,role,text\n"+
+		"2026-03-09T10:00:00Z,801,7,user,hi\n2026-03-09T10:00:02Z,801.0,7.0,assistant,hello\n"+
+		"2026-03-09T11:00:00Z,v1.0,7.0,user,hi\n2026-03-09T11:00:02Z,v1.0,7,assistant,hello\n")
+	var ids []string
+	for _, e := range eventsOf(t, log) {
+		ids = append(ids, e.Chat+" "+e.User)
+	}
+	assert.Equal(t, []string{"801 7", "v1.0 7"}, slices.Compact(ids))
 }
