@@ -20,6 +20,7 @@ type splitter struct {
 	timeouts  session.Timeouts
 	rest      []entry // the messages of the current chat and all later chats
 	afterMark bool    // the previous chat ended with a message that is marked as a handover
+	isQueued  bool    // no human agent has answered the request of an earlier chat
 }
 
 // next removes the first chat from s.rest and returns it.
@@ -34,27 +35,67 @@ func (s *splitter) next() []entry {
 	chat, _ = s.firstChat(s.rest)
 	s.rest = s.rest[len(chat):]
 	s.afterMark = marksHandover(chat[len(chat)-1])
+	for i := range chat {
+		s.isQueued = waitsAfter(&chat[i], s.isQueued)
+	}
 	return chat
 }
 
-// firstChat returns the messages before the first timeout, and the time from which that timeout runs.
+// waitsAfter reports whether the user waits for a human agent after a message.
+func waitsAfter(m *entry, wasWaiting bool) bool {
+	return m.is(precedesRequest) || wasWaiting && m.role != roleOperator
+}
+
+// firstChat returns the messages before the first timeout or the user's return, and the time from which that timeout runs.
 func (s *splitter) firstChat(messages []entry) (chat []entry, lastActivity int64) {
-	timeout := s.timeouts.Idle
-	lastActivity = messages[0].at
+	c := progress{Timeouts: s.timeouts, isQueued: s.isQueued, lastActivity: messages[0].at}
 	for i := range messages {
-		m := &messages[i]
-		if i > 0 && m.at-lastActivity >= int64(timeout) {
-			return messages[:i], lastActivity
+		if i > 0 && c.endsBefore(&messages[i]) {
+			return messages[:i], c.lastActivity
 		}
-		isUserAction := m.role == roleUser || m.is(precedesRequest)
-		if isUserAction || !s.timeouts.UserSession {
-			lastActivity = m.at
-		}
-		if m.is(precedesRequest | awaitsOperator) {
-			timeout = s.timeouts.Operator
-		}
+		c.add(&messages[i])
 	}
-	return messages, lastActivity
+	return messages, c.lastActivity
+}
+
+// progress holds what decides when a chat ends.
+type progress struct {
+	session.Timeouts
+	lastActivity, lastMessage int64
+
+	isQueued        bool // see splitter
+	isLateAnswer    bool // a human agent has taken up the request of an earlier chat, and the bot has not replied since
+	hasRequest      bool
+	isWaiting       bool // for a human agent
+	expectsOperator bool // see awaitsOperator
+	needsAnswer     bool
+}
+
+func (c *progress) endsBefore(m *entry) bool {
+	isOwed := c.needsAnswer || c.isWaiting || c.expectsOperator
+	timeout := c.Of(isOwed, c.hasRequest || c.isLateAnswer || c.expectsOperator)
+	followsPause := c.Return != 0 && m.at-c.lastMessage >= int64(c.Return)
+	comesBack := followsPause && m.role == roleUser && !isOwed
+	return comesBack || m.at-c.lastActivity >= int64(timeout)
+}
+
+func (c *progress) add(m *entry) {
+	isUserAction := m.role == roleUser || m.is(precedesRequest)
+	if isUserAction || !c.UserSession {
+		c.lastActivity = m.at
+	}
+	switch {
+	case m.role == roleOperator && c.isQueued:
+		c.isLateAnswer = true
+		c.isQueued = false
+	case m.role == roleBot && c.needsAnswer:
+		c.isLateAnswer = false
+	}
+	c.lastMessage = m.at
+	c.needsAnswer = m.role == roleUser
+	c.hasRequest = c.hasRequest || m.is(precedesRequest)
+	c.isWaiting = waitsAfter(m, c.isWaiting)
+	c.expectsOperator = c.expectsOperator || m.is(awaitsOperator)
 }
 
 // operatorReplies reports whether a human agent replies to the current chat after its idle timeout, but within the operator timeout.

@@ -21,7 +21,7 @@ import (
 type counted struct {
 	outcomes string // of each chat
 	requests int
-	scores   string // one digit for each vote
+	scores   string // the last score of each chat that has one
 }
 
 // countScript counts the rows of one ID. A row such as "bot@5!=4" has a role, a minute, an optional handover mark and an optional score.
@@ -50,22 +50,26 @@ func countScript(t *testing.T, cfg collectors.Config, idColumn, script string) (
 		case event.HandoverRequested:
 			c.requests++
 		case event.CSATSubmitted:
+			if !set.LastFact().FirstCSAT { // A conversation with the help desk can outlast its chat.
+				c.scores = c.scores[:len(c.scores)-1]
+			}
 			c.scores += fmt.Sprint(e.Score)
 		}
 	}
-	set.Apply(set.Clock()+int64(23*time.Hour), &event.Event{}, nil)
+	set.AdvanceTo(set.Clock() + int64(cfg.Session.LongestTimeout()))
 	return c
 }
 
 func TestAHumanAgentsReplyWithinTheOperatorTimeoutEscalatesItsChat(t *testing.T) {
 	for _, test := range []struct{ name, script, want string }{
 		{"just inside", "user@0 bot@1 agent@240 user@241 agent@242", "escalated"},
-		{"just outside", "user@0 bot@1 agent@241 user@242 agent@243", "contained escalated"},
+		{"just outside", "user@0 bot@1 agent@241 user@242 agent@243", "contained"},
 		{"the user writes again", "user@0 bot@1 user@40 user@80 agent@120", "escalated"},
 		{"the bot asks for patience", "user@0 bot@1 bot@40 agent@120", "escalated"},
 		{"the second reply is late", "user@0 bot@1 agent@2 user@3 agent@90 user@91", "escalated"},
 		{"the bot answers a new question", "user@0 bot@1 user@60 bot@61 agent@62", "contained escalated"},
-		{"a new question after a prompt reply", "user@0 bot@1 agent@2 user@60 agent@61", "escalated escalated"},
+		{"a follow-up after a prompt reply", "user@0 bot@1 agent@2 user@60 agent@61", "escalated"},
+		{"a new question after a prompt reply", "user@0 bot@1 agent@2 user@60 bot@61 agent@62", "escalated escalated"},
 		{"the bot greets a returning user", "user@0 bot@1 bot@100 user@101 agent@105", "contained escalated"},
 		{"an old greeting", "bot@0 user@60 agent@61 user@120 bot@121", "escalated contained"},
 	} {
@@ -143,10 +147,18 @@ func TestTheReaderSplitsAnIDWhereTheCollectorsDo(t *testing.T) {
 		if random.IntN(2) == 0 {
 			cfg.Session.UserSessions = []string{"WEB"}
 		}
+		scale := 1
+		if random.IntN(2) == 0 { // messengers and email
+			cfg.Session.FeedbackWindow = 30 * 24 * time.Hour
+			scale = 40 << random.IntN(4)
+			cfg.Session.IdleTimeouts["Web"] = time.Duration(1+2*random.IntN(2)) * 24 * time.Hour
+			cfg.Session.OperatorTimeout = 4 * time.Hour
+			cfg.Session.UserSessions = []string{"WEB"}
+		}
 		script := "user@0=5 bot@0"
 		for minute := 0; minute < 100; minute += 1 + random.IntN(8) {
 			rows := []string{" user@%d=3", " user@%d=3", " user@%d!=3", " bot@%d", " bot@%d", " agent@%d"}
-			script += fmt.Sprintf(rows[random.IntN(len(rows))], minute)
+			script += fmt.Sprintf(rows[random.IntN(len(rows))], scale*minute)
 		}
 		got := countScript(t, cfg, "chat_id", script)
 		require.Len(t, got.scores, len(strings.Fields(got.outcomes)), "want one score for each chat of %s", script)
