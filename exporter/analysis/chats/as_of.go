@@ -21,7 +21,7 @@ func (r *Reader) AsOf(c *Record, quietBy, now int64) *Record {
 	}
 	state.Segment = c.Segment // any event can reveal the segment
 	state.SegmentOfEvents = c.SegmentOfEvents
-	acceptedLater := !c.End.Unanswered
+	acceptedLater := !c.End.Unanswered && c.acceptedLateAt <= now
 	if state.End.Unanswered && (acceptedLater || r.isUndecided(state, now)) {
 		state = new(*state)
 		state.End.Unanswered = false

@@ -16,7 +16,7 @@ import (
 func (r *Reader) addAttributes(c *Record, f *session.Fact) {
 	c.User = cmp.Or(r.userOf(f), c.User)
 	r.addSegment(c, f)
-	showsHandover := f.FirstRequest || f.Kind == event.MessageOperator
+	showsHandover := f.Handover != 0 || f.Kind == event.MessageOperator
 	if c.BeforeHandover == 0 && showsHandover {
 		c.BeforeHandover = len(c.Values)
 	}

@@ -24,7 +24,7 @@ type Part struct {
 // routing is the state from which a record's events are assigned to its parts.
 type routing struct {
 	current, replier uint8  // the parts that had the latest turn and the latest reply
-	handedOver       bool   // a human agent was requested
+	handedOver       bool   // a human agent was requested or took over
 	versionSide      Side   // of the latest event that named a version
 	versionSource    string // of the same event; its further events have the same version
 }
@@ -69,9 +69,8 @@ func (r *Reader) route(c *Record, f *session.Fact) uint8 {
 	if !c.handedOver && !c.Ended {
 		c.Owner = c.current
 	}
+	c.handedOver = c.handedOver || f.Handover != 0
 	switch f.Kind {
-	case event.HandoverRequested:
-		c.handedOver = true
 	case event.MessageBot:
 		c.replier = c.current
 	case event.FeedbackGiven, event.EvaluationGiven:

@@ -18,7 +18,7 @@ type Record struct {
 	ID          string
 	User        uint64 // hash of the bot, the channel and the latest user ID; 0 if the user is unknown or a placeholder
 	Start, Last int64
-	// StartedAt and RequestedAt are the stream times at which the user started the chat and first requested a handover, or else 0.
+	// StartedAt and RequestedAt are the stream times at which the user started the chat and of its first handover, or else 0.
 	StartedAt, RequestedAt int64
 	// End is the outcome of the chat. Unless Ended is set, it is the outcome that the chat gets if nothing more happens.
 	End   session.Chat
@@ -26,8 +26,8 @@ type Record struct {
 
 	Initiator session.Initiator
 	Cause     event.Cause // of the first handover request
-	Via       event.Via
-	Answered  bool // at least one user message got an answer
+	Via       event.Via   // of the first handover, which needs no request
+	Answered  bool        // at least one user message got an answer
 
 	Source, ReplySource string   // of the event that opened the chat, and of its first bot message
 	Values              []uint32 // the bot and the channel, followed by the distinct topics, models and so on
@@ -50,6 +50,7 @@ type Record struct {
 	isEmitted        bool
 	isCut            bool   // see cutChats
 	changed, endedAt int64  // stream times of the latest event, even if it came late, and of the chat's end
+	acceptedLateAt   int64  // stream time at which its missed request was accepted, or 0
 	key              uint64 // hash of the bot, the channel and the chat ID
 	events           uint32
 	queued           uint32 // how often the record is in Reader.closed

@@ -106,7 +106,7 @@ func (r *Rows) cells(c *Record, numeric []numericColumn, zone *time.Location) []
 	if r.hasUnknownWait(c) {
 		unanswered = unknownFlag{}
 	}
-	if c.Cause != 0 {
+	if c.Via != 0 {
 		via = c.Via
 	}
 	var cameBack int64
