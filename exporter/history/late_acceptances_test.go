@@ -34,7 +34,10 @@ func weekendBacklog(afterEach func(*counter)) *counter {
 	return c
 }
 
-var backlogAcceptances = []string{"shop sms: 1 missed by Sat 09:00, accepted by Mon 09:00", "shop sms: 1 missed by Sat 09:00, accepted by Mon 11:00"}
+var backlogAcceptances = []string{
+	"shop sms: 1 missed by Sat 09:00, accepted by Mon 09:00",
+	"shop sms: 1 missed by Sat 09:00, accepted by Mon 11:00",
+}
 
 func lateAcceptances(t *testing.T, files ...File) (list []string) {
 	t.Helper()

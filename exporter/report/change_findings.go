@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -83,7 +84,7 @@ func (r *Report) significantChanges() findings {
 	for _, s := range all {
 		verdict := r.timeline.verdict(s, tests)
 		c := r.changeOf(s, verdict, tests)
-		if c != nil && r.isDueToLongDelay(c, all, tests) {
+		if c != nil && (r.isDueToLongDelay(c, all, tests) || r.timeline.isWeeklyBacklog(c)) {
 			verdict = ""
 			c = nil
 		}
@@ -117,6 +118,20 @@ func (r *Report) significantChanges() findings {
 			"A short period or a small channel can have too few chats to show a change."
 	}
 	return f
+}
+
+// isWeeklyBacklog reports whether a wait of hours was about as long at the same time of the week before, as when a help desk opens.
+func (t *timeline) isWeeklyBacklog(c *change) bool {
+	if c.Unit != collectors.UnitSeconds || c.now.value() < time.Hour.Seconds() {
+		return false
+	}
+	var weekBefore observation
+	for _, span := range t.counterparts[c.steps.first:c.steps.end] {
+		if span >= 0 {
+			weekBefore = weekBefore.plus(c.series.spans[span])
+		}
+	}
+	return weekBefore.cases >= collectors.MinSampleSize && !c.series.matters(c.now, weekBefore)
 }
 
 // isLike reports whether two changes have the same KPI and direction.

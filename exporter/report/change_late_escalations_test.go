@@ -101,7 +101,7 @@ func TestLongOperatorTimeoutLowersContainmentOnlyAfterAnOutage(t *testing.T) {
 	source := botWithLateEscalations(t, time.Date(2026, 3, 10, 8, 0, 0, 0, time.UTC))
 	findings := func(timeout time.Duration, from, to string) string {
 		source.Config.Session.OperatorTimeout = timeout
-		r := mustMake(t, source, Options{Period: parsePeriod(t, from, to), OperatorTimeout: timeout})
+		r := mustMake(t, source, Options{Period: parsePeriod(t, from, to), Timeouts: source.Config.Session.TimeoutsByChannel()})
 		return strings.Join(findingLines(r), "\n")
 	}
 	for _, timeout := range []time.Duration{8 * time.Hour, 12 * time.Hour, 24 * time.Hour} {
@@ -118,7 +118,8 @@ func TestLongOperatorTimeoutDoesNotExcuseAbandonedChats(t *testing.T) {
 	unanswered := event.Event{Kind: event.MessageUser}
 	source := botWithOutagesOf(t, unanswered, time.Date(2026, 3, 10, 10, 0, 0, 0, time.UTC))
 	source.Config.Session.OperatorTimeout = timeout
-	r := mustMake(t, source, Options{Period: parsePeriod(t, "2026-03-10", "2026-03-10"), OperatorTimeout: timeout})
+	o := Options{Period: parsePeriod(t, "2026-03-10", "2026-03-10"), Timeouts: source.Config.Session.TimeoutsByChannel()}
+	r := mustMake(t, source, o)
 	assert.Contains(t, strings.Join(findingLines(r), "\n"), "Containment rate from 10:00 to 13:00 on 10 March 31.6% 72.0%")
 }
 

@@ -20,7 +20,7 @@ type timeline struct {
 	shift       float64            // the days from its start to the start of the period
 	earlierStep Step               // the step of earlier
 
-	escalationDelay time.Duration // see Options.OperatorTimeout
+	escalationDelay time.Duration // the timeout of an escalated chat on the web
 
 	// These lists hold indexes into spans.
 	earlier      []int // the time from the start of the previous period to the start of the period

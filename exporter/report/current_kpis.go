@@ -56,6 +56,13 @@ type currentSource struct {
 }
 
 func (s currentSource) Read(_ context.Context, q *Query) (*Result, error) {
+	result := s.totals(q)
+	result.Progress = s.totals(q.Progress)
+	return result, nil
+}
+
+// totals returns a Result that has the totals in the last span of q.
+func (s currentSource) totals(q *Query) *Result {
 	l := newLedger(s.families, q)
 	totals := l.read(s.now.UnixNano())
 	result := &Result{Pairs: pairsOf(s.families), Senders: SendersIn(s.families)}
@@ -63,5 +70,5 @@ func (s currentSource) Read(_ context.Context, q *Query) (*Result, error) {
 	for kpi := range q.KPIs {
 		l.evaluate(kpi, len(q.Spans)-1, nil, totals, result)
 	}
-	return result, nil
+	return result
 }

@@ -193,6 +193,9 @@ func (r *Report) notes() (list []string) {
 	if note := r.userNote(); note != "" {
 		list = append(list, note)
 	}
+	if note := r.lateOutcomesNote(); note != "" {
+		list = append(list, note)
+	}
 	if r.result.unrecorded != nil {
 		list = append(list, "Some values are missing, because "+unrecordedReason+".")
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
@@ -54,6 +55,8 @@ type Report struct {
 	rounded       bool            // the period was rounded to the resolution of the source
 	bots          []string
 	perBot        []kpiByBot // data for the summary page; nil if the source does not provide it
+	progress      *progress  // shared by all builders of a plan
+	timeouts      func(channel string) session.Timeouts
 	timeline      timeline
 	findings      findings
 
@@ -88,6 +91,9 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 	}
 	if err := b.filter.Check(b.result.Pairs); err != nil {
 		return nil, err
+	}
+	if counts := b.result.Progress; counts != nil {
+		*b.progress = progress{b.query.Progress.Spans, counts.Values}
 	}
 	p.perBot.result = b.result.Summary
 	if p.perBot.result != nil {
@@ -140,6 +146,13 @@ func newPlan(o Options) *plan {
 		perBot:  builder{Report: &Report{Sheet: Sheet{By: []string{metric.Bot.Name}}}},
 		tables:  builder{Report: &Report{}},
 	}
+	p.main.progress = &progress{}
+	p.perBot.progress = p.main.progress
+	p.tables.progress = p.main.progress
+	p.main.timeouts = o.Timeouts
+	if o.Timeouts == nil {
+		p.main.timeouts = new(session.Defaults()).TimeoutsByChannel()
+	}
 	p.main.selected = o.Period
 	p.main.partition = o.Partition
 	p.main.recontact = cmp.Or(o.RecontactWindow, collectors.Defaults().Session.RecontactWindow)
@@ -179,6 +192,7 @@ func (p *plan) build(source Capabilities) {
 	b.query.Tables = &p.tables.query
 	b.query.Summary = &p.perBot.query
 	b.query.Events = eventsQuery(b.query.Period)
+	b.query.Progress = progressQuery(b.Period)
 	b.query.Channels = p.channelQuery(o)
 	b.query.Adapt = p.build
 }
@@ -197,7 +211,7 @@ func (p *plan) buildSummaryQueries(o Options, source Capabilities) {
 		return
 	}
 	p.main.timeline = newTimeline(o.Period, step)
-	p.main.timeline.escalationDelay = cmp.Or(o.OperatorTimeout, defaultEscalationDelay)
+	p.main.timeline.escalationDelay = p.main.timeouts("web").Operator
 	b.ChartSpans = p.main.timeline.spans
 	b.query.Spans = append(b.query.Spans, b.ChartSpans...)
 	b.query.ChartSpans = len(b.ChartSpans)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/chatsample"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
@@ -30,8 +31,8 @@ type Options struct {
 	// RecontactWindow is the configured time in which another chat is a repeat contact. The note on
 	// the money saved names it. If it is zero, the default is used.
 	RecontactWindow time.Duration
-	// OperatorTimeout is the configured idle timeout of escalated chats. If it is zero, the default is used.
-	OperatorTimeout time.Duration
+	// Timeouts returns the configured timeouts of a channel. If it is nil, the defaults are used.
+	Timeouts func(channel string) session.Timeouts
 	// Bot and Channel restrict the whole report to one bot and one channel. If they are empty, the
 	// report covers all bots and channels.
 	Bot, Channel string

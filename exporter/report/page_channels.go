@@ -20,7 +20,7 @@ func (p *plan) channelQuery(o Options) *Query {
 	primary.KPIs = slices.DeleteFunc(primary.KPIs, func(k collectors.KPI) bool { return !k.Primary })
 	o.By = []string{metric.Channel.Name}
 	o.ChartStep = ""
-	p.perChannel = builder{Report: &Report{Sheet: Sheet{By: o.By}}}
+	p.perChannel = builder{Report: &Report{Sheet: Sheet{By: o.By}, progress: p.main.progress}}
 	p.perChannel.buildQuery(o, []*collectors.Module{summaryKPIs([]*collectors.Module{primary}, ChatValue{})})
 	return &p.perChannel.query
 }

@@ -24,7 +24,9 @@ func TestOutcomeSharesAddUpToTheRates(t *testing.T) {
 		chats[row[0].Text], shares[row[0].Text] = row[1].Value, row[2].Value
 	}
 	require.Positive(t, chats["unengaged"], "the test needs chats that the rates leave out")
-	assert.InDelta(t, findRow(t, r.Rows, "Containment rate").Value, shares["contained"]+shares["resolved"]+shares["transferred"], 1e-9)
+	require.Positive(t, chats["transferred"], "the test needs chats that only the containment rate leaves out")
+	contained := (shares["contained"] + shares["resolved"]) / (1 - shares["transferred"])
+	assert.InDelta(t, findRow(t, r.Rows, "Containment rate").Value, contained, 1e-9)
 	assert.InDelta(t, findRow(t, r.Rows, "Abandonment rate").Value, shares["abandoned"], 1e-9)
 	assert.Contains(t, render(t, r.HTML), "so the total can differ from the number of chats that started in the period")
 	assert.Contains(t, render(t, r.CSV), `"Chat outcomes, Chats: contained"`, "the CSV keeps the name of the outcome")

@@ -148,9 +148,9 @@ func (b *builder) rowsByItem(module string, kpi int) iter.Seq[[]Row] {
 	}
 }
 
-// pairOf returns the filter that selects the bots and channels of a group.
+// pairOf returns the filter that selects the bots and channels of a group, which may be followed by a list item.
 func (b *builder) pairOf(group string) (p Pair) {
-	for i, value := range splitLabels(group, len(b.query.By)) {
+	for i, value := range splitLabels(group, len(b.query.By))[:len(b.query.By)] {
 		if b.query.By[i].Name == metric.Bot.Name {
 			p.Bot = value
 		} else {
@@ -192,6 +192,9 @@ func (b *builder) itemRows(row Row, kpi int, groups []string, item string) []Row
 				row.Previous = math.NaN()
 			}
 			row.missing = missing
+			if missing == nil && b.isPremature(cell{kpi, len(b.spans) + i, key.group}) {
+				row.missing = closedChats
+			}
 			if b.result.unrecorded[cell{kpi, len(b.spans) + i, key.group}] {
 				row.missing = unrecordedBucket
 			}
@@ -219,7 +222,7 @@ func (b *builder) number(c cell, absent float64, missing *collectors.Signal) flo
 	switch {
 	case b.result.expired.isWrong(&b.query.KPIs[c.kpi], b.query.Spans[c.span], b.window):
 		return math.NaN()
-	case b.uncountedSignal(&b.query.KPIs[c.kpi], b.query.Spans[c.span]) != nil:
+	case b.uncountedSignal(&b.query.KPIs[c.kpi], b.query.Spans[c.span]) != nil, b.isPremature(c):
 		return math.NaN()
 	case isRolling(&b.query.KPIs[c.kpi]) && b.result.windows.lacks(b.query.UserWindow, b.query.Spans[c.span]):
 		b.missingWindow = b.query.UserWindow

@@ -36,6 +36,7 @@ type Query struct {
 	Tables     *Query           // a third query, for the report's tables, or nil; Read answers it in Result.Tables
 	Events     *Query           // a fourth query, for the warnings, or nil; Read answers it in Result.Events
 	Channels   *Query           // a query for the table of channels, or nil; Read answers it in Result.Channels
+	Progress   *Query           // a query for the chats that are still open, or nil; Read answers it in Result.Progress
 	Parts      *Query           // a query for locating changes, or nil; Result.parts answers it on demand
 	Releases   collectors.Count // counts releases; if it is not empty, the source should set Result.Releases
 	BadlyRated bool             // whether the source should set Result.BadlyRated, if it can
@@ -100,6 +101,7 @@ type Result struct {
 	Tables         *Result              // result for Query.Tables
 	Events         *Result              // result for Query.Events
 	Channels       *Result              // result for Query.Channels
+	Progress       *Result              // result for Query.Progress
 	Releases       []Release            // releases in Query.releaseSpan
 	RulesEvaluated bool                 // alerting rules were evaluated during the period
 	Alerts         []Alert              // alerts that fired during the period, longest first

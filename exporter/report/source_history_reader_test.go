@@ -20,17 +20,19 @@ import (
 )
 
 // decemberHistory returns a history with a message every six hours from 7 to 11 December. The last file is 11 December.
-func decemberHistory() *HistorySource {
+func decemberHistory() *HistorySource { return decemberHistoryUntil(12) }
+
+func decemberHistoryUntil(end float64) *HistorySource {
 	cfg := collectors.Defaults()
 	set := collectors.New(cfg)
 	recorder := history.NewRecorder(set, time.UTC)
-	for day := 7.125; day < 12; day += 0.25 {
+	for day := 7.125; day < end; day += 0.25 {
 		sendMessage(set, inDecember(day), "shop", fmt.Sprint(day))
 	}
 	// Without a handover, reports would search all days for one.
 	handover := event.Event{Kind: event.HandoverRequested, ID: "h", Bot: "shop", Channel: "web", Chat: "h", Via: event.ViaTicket}
 	set.Apply(set.Clock(), &handover, nil)
-	return &HistorySource{Files: recorder.Unstored(inDecember(12).UnixNano()), Settings: cfg.Session}
+	return &HistorySource{Files: recorder.Unstored(inDecember(end).UnixNano()), Settings: cfg.Session}
 }
 
 func TestHistoryKnowsItsExtent(t *testing.T) {
@@ -80,7 +82,7 @@ func TestUnreadableFileAtEitherEndIsAGap(t *testing.T) {
 
 func TestHistoryReadsTheDaysThatCanAffectThePeriod(t *testing.T) {
 	const day = 24 * time.Hour
-	h := decemberHistory()
+	h := decemberHistoryUntil(22)
 	var read []int
 	for i, f := range h.Files {
 		h.Files[i].Read = func() ([]byte, error) {
@@ -92,9 +94,10 @@ func TestHistoryReadsTheDaysThatCanAffectThePeriod(t *testing.T) {
 		settings session.Config
 		want     []int
 	}{
-		{session.Config{}, []int{8, 11}},
-		{session.Config{FeedbackWindow: day, MaxPast: day / 2}, []int{8, 9, 11}},
-		{session.Config{RecontactWindow: day, MaxPast: day}, []int{8, 9, 10, 11}},
+		{session.Config{}, []int{8, 9, 10, 11, 12, 13, 14, 15, 21}}, // a missed request can be accepted for a week
+		{session.Config{IdleTimeout: day}, []int{8, 9, 10, 11, 12, 13, 14, 15, 16, 21}},
+		{session.Config{FeedbackWindow: 8 * day, MaxPast: day / 2}, []int{8, 9, 10, 11, 12, 13, 14, 15, 16, 21}},
+		{session.Config{RecontactWindow: 8 * day, MaxPast: day}, []int{8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 21}},
 	} {
 		read = nil
 		h.Settings = c.settings

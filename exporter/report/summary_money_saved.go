@@ -66,6 +66,9 @@ func (r *Report) moneySaved() Table {
 	if s := r.missingSignal(&collectors.Containment, Pair{}); s != nil {
 		return Table{Title: t.Title, Note: "Unknown, because " + r.chatLog().Explain(s)}
 	}
+	if r.awaitsOutcomes(Pair{}, r.Period.To) {
+		return Table{Title: t.Title, Note: "Unknown, because " + openChatsReason + "."}
+	}
 	_, missing := r.comparisonGap()
 	if r.result.expired.isWrong(&collectors.ChatsWithoutRecontact, r.Period.TimeRange, 0) {
 		return Table{Title: t.Title, Note: "Unknown, because repeat contacts cannot be identified without the " + r.expiredEvents().Name + "."}

@@ -43,7 +43,7 @@ func TestFirstReportNamesKPIsWithoutValuesInsteadOfShowingDashes(t *testing.T) {
 				fromStream(e, o)
 				e.Finish = nil
 			},
-			"No data in this period: Average chat duration, User messages per chat, Containment rate,",
+			"Containment rate: Unknown, because " + openChatsReason,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

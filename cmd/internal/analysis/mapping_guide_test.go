@@ -37,7 +37,8 @@ func TestGuideAndREADMECountTheThreeServicesAsOneChat(t *testing.T) {
 			for _, sample := range []string{
 				`bot_chats_outcome_total{bot="shop",channel="web",outcome="escalated"} 1`,
 				`bot_handover_wait_seconds_sum{bot="shop",channel="web"} 60`,
-				`bot_handover_unanswered_total{bot="shop",channel="web"} 0`,
+				`bot_handover_unanswered_total{bot="shop",channel="web"} 1`, // The bot ends its session before the acceptance.
+				`bot_handover_late_total{bot="shop",channel="web",wait="short"} 1`,
 				`bot_topic_handovers_total{bot="shop",channel="web",topic="refund"} 1`,
 				`bot_csat_score_sum{bot="shop",channel="web"} 4`,
 			} {
@@ -81,11 +82,11 @@ func TestAgentWhoWritesBeforeTheStatusChangesMissesNoHandover(t *testing.T) {
 {"type": "message.operator", "time": 1798704060}
 {"type": "status", "time": 1798704120}
 {"type": "chat.ended", "time": 1798704180}`
-	request := inGuide(t, "(?m)^\\| An agent who[^|]*\\| `([^`]*)`")[0][1]
-	program := fmt.Sprintf(`{bot: "shop", channel: "web", chat: 1, user: 1, time}
-		+ if .type == "status" then %s elif .type == "message.operator" then %[1]s, . else . end`, request)
+	const program = `{bot: "shop", channel: "web", chat: 1, user: 1, time}
+		+ if .type == "status" then {type: "handover.requested"} else . end`
 	output := replayMapped(t, program, messages)
-	assert.Contains(t, output, `bot_handover_wait_seconds_count{bot="shop",channel="web"} 1`+"\n")
+	assert.Contains(t, output, `bot_handover_chats_total{bot="shop",channel="web",via="takeover"} 1`+"\n")
+	assert.Contains(t, output, `bot_handover_wait_seconds_count{bot="shop",channel="web"} 0`+"\n")
 	assert.Contains(t, output, `bot_handover_unanswered_total{bot="shop",channel="web"} 0`+"\n")
 }
 
@@ -99,13 +100,10 @@ func replayMapped(t *testing.T, program, messages string) string {
 // jq expressions for the expected events, first for the message and then if all its values are null.
 var recipes = map[string]struct{ program, message, want, wantForNull string }{
 	"Intents":           {`{type: "message.user", user: 1, %s}`, `{"intent":"thanks"}`, `{type: "message.user", user: 1}`, ``},
-	"An agent who":      {program: `%s`, want: `{type: "handover.requested", id: "handover"}`},
 	"A bot that closes": {`%s`, `{"reason":"handover"}`, `empty`, `{type: "chat.ended"}`},
-	"Handover requests": {program: `%s`, want: `{type: "handover.requested", via: "ticket"}`},
-	"Human agents":      {program: `%s`, want: `{type: "handover.requested", id: "implied"}, {type: "message.operator"}`},
+	"A ticket number":   {`{%s}`, `{"ticket":7}`, `{alias: 7}`, `{}`},
 	"Another name":      {`{%s}`, `{"source":"twilio"}`, `{channel: "whatsapp"}`, `{channel: null}`},
 	"A prefix":          {`{%s}`, `{"ref":"chat-7"}`, `{chat: 7}`, `empty`},
-	"Ratings that":      {`%s`, `{"ticket":7,"stars":4}`, `{type: "csat.submitted", chat: 7, score: 4}`, `empty`},
 	"A survey":          {`{type: "csat.submitted", %s}`, `{"stars":0}`, `{type: "csat.submitted", score: 1, scale: 11}`, `empty`},
 	"Thumbs": {`{type: "feedback.given", %s}`, `{"vote":"bad","reply_id":null,"ts":5}`,
 		`{type: "feedback.given", rating: "negative", message: 5}`, `empty`},

@@ -10,6 +10,8 @@ import (
 	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
@@ -28,10 +30,23 @@ func (s recordingSource) Read(ctx context.Context, q *report.Query) (*report.Res
 		s.server.record(q, a)
 		s.server.record(q.Summary, a.Summary)
 		s.server.record(q.Tables, a.Tables)
+		s.server.record(q.Progress, a.Progress)
+		s.server.recordPairs(q.Period, a.Pairs)
 		a.Estimated = true
 		a.Summary.BadlyRated = nil // Prometheus cannot link ratings to chats
 	}
 	return a, err
+}
+
+func (s *fakePrometheus) recordPairs(period timetext.TimeRange, pairs []report.Pair) {
+	query, _ := fakeWriter("").Report(collectors.Chats, period.Length(), "", metric.Bot, metric.Channel)
+	id := sampleKey(query, period.To)
+	if s.numbers[id] != nil {
+		return
+	}
+	for _, p := range pairs {
+		s.numbers[id] = append(s.numbers[id], sample(1, "bot", p.Bot, "channel", p.Channel))
+	}
 }
 
 // The test runs twice. The second run simulates replicated exporters and a server that aligns range

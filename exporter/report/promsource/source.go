@@ -79,20 +79,16 @@ func (p *Source) Read(ctx context.Context, q *report.Query) (*report.Result, err
 	}
 	result.Summary = result.OfSameInput()
 	result.Tables = result.OfSameInput()
-	if err := p.queryAll(ctx, plan, q, result); err != nil {
-		return nil, err
-	}
-	if err := p.queryAll(ctx, plan, q.Summary, result.Summary); err != nil {
-		return nil, err
+	result.Events = result.OfSameInput()
+	result.Progress = result.OfSameInput()
+	answers := []*report.Result{result, result.Summary, result.Events, result.Progress}
+	for i, query := range []*report.Query{q, q.Summary, q.Events, q.Progress} {
+		if err := p.queryAll(ctx, plan, cmp.Or(query, &report.Query{}), answers[i]); err != nil {
+			return nil, err
+		}
 	}
 	if q.Parts != nil {
 		result.ReadPartsOnDemand(q.Parts.KPIs, func(q *report.Query, into *report.Result) error { return p.queryAll(ctx, plan, q, into) })
-	}
-	if q.Events != nil {
-		result.Events = result.OfSameInput()
-		if err := p.queryAll(ctx, plan, q.Events, result.Events); err != nil {
-			return nil, err
-		}
 	}
 	if err := p.alerts(ctx, sampledPart(result, q.Period), result); err != nil {
 		return nil, err
@@ -161,12 +157,16 @@ func (p *Source) queryAll(ctx context.Context, plan mergePlan, q *report.Query, 
 	}
 	for i := range q.KPIs {
 		wanted := len(q.SpansOf(&q.KPIs[i]))
+		late, err := p.queryBacklog(ctx, p.writer(plan, nil), onlySenders(q.KPIs[i], result.Senders), q.Labels(&q.KPIs[i]), spans)
+		if err != nil {
+			return err
+		}
 		for _, r := range runs {
 			r.indexes = slices.DeleteFunc(slices.Clone(r.indexes), func(span int) bool { return span >= wanted })
 			if len(r.indexes) == 0 {
 				continue
 			}
-			if err := p.queryKPI(ctx, q, i, r, result); err != nil {
+			if err := p.queryKPI(ctx, q, i, r, &late, result); err != nil {
 				return err
 			}
 			if err := q.CheckSize(func(kpi int) int { return len(result.Values[kpi]) }); err != nil {
@@ -212,10 +212,10 @@ func (p *Source) alerts(ctx context.Context, s timetext.TimeRange, result *repor
 
 // queryKPI queries one KPI for a sequence of adjacent spans and stores the values in the given
 // Result.
-func (p *Source) queryKPI(ctx context.Context, q *report.Query, kpi int, r spanRun, result *report.Result) error {
+func (p *Source) queryKPI(ctx context.Context, q *report.Query, kpi int, r spanRun, late *backlog, result *report.Result) error {
 	k := &q.KPIs[kpi]
 	by := q.Labels(k)
-	text, err := r.writer.Report(onlySenders(*k, result.Senders), r.Length(), q.UserWindow, by...)
+	text, err := r.writer.Report(onlySenders(withoutLateAcceptances(*k), result.Senders), r.Length(), q.UserWindow, by...)
 	if err != nil {
 		return err
 	}
@@ -237,7 +237,7 @@ func (p *Source) queryKPI(ctx context.Context, q *report.Query, kpi int, r spanR
 					"request; check whether a proxy is changing the response",
 					v.Timestamp.Time().In(r.To.Location()).Format(time.DateTime))
 			}
-			number := float64(v.Value)
+			number := float64(v.Value) * late.shareStillMissed(s.Metric.Fingerprint(), q.Spans[r.indexes[step]])
 			if k.Unit == collectors.UnitCount {
 				number = math.Round(number)
 			}

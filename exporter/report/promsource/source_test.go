@@ -103,7 +103,7 @@ func (s *fakePrometheus) record(q *report.Query, a *report.Result) {
 		}
 	}
 	for c, v := range knownCells(a) {
-		k, span := onlySenders(q.KPIs[c.kpi], a.Senders), q.Spans[c.span]
+		k, span := onlySenders(withoutLateAcceptances(q.KPIs[c.kpi]), a.Senders), q.Spans[c.span]
 		query, _ := fakeWriter("").Report(k, span.Length(), q.UserWindow, q.Labels(&k)...)
 		end := span.To
 		if k.AtEnd() {

@@ -64,7 +64,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		}
 		session := &in.Config.KPIs.Session
 		o := report.Options{Windows: session.Windows, RecontactWindow: session.RecontactWindow, Bot: flags.Bot, Channel: flags.Channel}
-		o.OperatorTimeout = session.OperatorTimeout
+		o.Timeouts = session.TimeoutsByChannel()
 		o.Value, err = report.ParseValue(*chatValue)
 		if err != nil {
 			return 2, fmt.Errorf("invalid --chat-value: %w", err)
