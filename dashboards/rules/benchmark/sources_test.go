@@ -77,6 +77,8 @@ var (
 		increments{
 			`bot_handover_requests_total{via="takeover"}`: {1, 1, 1, 1},
 			`bot_handover_unanswered_total`:               {1, 0, 0, 0},
+			`bot_handover_late_total{wait="short"}`:       {0, 0, 0, 0},
+			`bot_handover_late_total{wait="long"}`:        {0, 0, 0, 0},
 			`bot_handover_oldest_recent_wait_seconds`:     {0, 0, 0, 0},
 		},
 	), nil}
