@@ -24,8 +24,10 @@ var quantileOfHistogram = regexp.MustCompile(`(?s)histogram_quantile\(.*?(bot_\w
 func TestEveryPercentileInTheLastBucketIsMarkedAsALowerBound(t *testing.T) {
 	var past promtest.History
 	texts := map[string]string{}
+	// This stands in for the handover module's histogram, so that the package still builds if the module is removed.
+	wait := &metric.Def{Name: "bot_handover_wait_seconds", Buckets: []float64{3600}}
 	for histogram, text := range map[*metric.Def]string{
-		collectors.HandoverWait: "over 1 h", collectors.ResponseTime: "over 1 min", collectors.EventDelay: "over 24 h",
+		wait: "over 1 h", collectors.ResponseTime: "over 1 min", collectors.EventDelay: "over 24 h",
 		collectors.LLMDuration: "over 81 s", collectors.LLMFirstChunk: "over 81 s", collectors.ToolDuration: "over 81 s",
 	} {
 		texts[histogram.Name] = text

@@ -52,3 +52,22 @@ func TestKPIQueriesMatchGoldenFile(t *testing.T) {
 	write(replicas.Of(collectors.CSATScore).UpTo(3).Increase("7d:1h").PromQL())
 	golden.File(t, "testdata/kpi_queries.txt", out.String())
 }
+
+// The operator "or" would drop the series of an optional term that had the same labels as the term before it.
+func TestOptionalTermsHaveTheirOwnLabels(t *testing.T) {
+	kpis := []collectors.KPI{collectors.SegmentScore}
+	for _, m := range collectors.Catalog() {
+		kpis = append(kpis, m.KPIs...)
+	}
+	for _, k := range kpis {
+		var before collectors.Series
+		for _, term := range k.Numerator.And(k.Denominator).Series {
+			if !term.Optional {
+				before = term
+				continue
+			}
+			require.False(t, before.Minus || before.AtEnd(), "%s: %s must follow an increase that is added", k.Name, term.Metric.Name)
+			require.NotEqual(t, before.Metric.LabelNames(), term.Metric.LabelNames(), "%s: labels of %s", k.Name, term.Metric.Name)
+		}
+	}
+}

@@ -12,6 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+const fellAlert = "BotHandoverFell"
+
 // incidentGauges returns the series with which one exporter describes an incident.
 func incidentGauges(matchers string, start, observations, observed, expected float64) string {
 	return fmt.Sprintf("bot_incident_start_timestamp_seconds{%s} %v; bot_incident_observations{%[1]s} %[3]v; "+

@@ -13,8 +13,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-const fellAlert = "BotHandoverFell"
-
 // helpDesk returns a bot that has chats around the clock, but handovers only for ten hours from the given hour of each day.
 func helpDesk(t *testing.T, hourly float64, opens func(day int) int) history {
 	t.Helper()
