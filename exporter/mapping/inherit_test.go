@@ -366,6 +366,15 @@ func BenchmarkRememberedChats(b *testing.B) {
 			c.set.Inherit(c.now.UnixNano(), &event.Event{Mapped: true, Kind: event.ChatStarted, Bot: "shop", Channel: "web", Chat: id, User: id})
 		}
 		b.ReportMetric((heap()-before)/1e6, "MB-heap")
-		b.ReportMetric(float64(len(c.origins()))/1e6, "MB-checkpoint")
+		size := len(c.origins())
+		b.ReportMetric(float64(size)/1e6, "MB-checkpoint")
+
+		before = heap()
+		for n := range c.cfg.Session.MaxMessages {
+			id := fmt.Sprint(n)
+			c.set.Inherit(c.now.UnixNano(), &event.Event{Mapped: true, Kind: event.MessageBot, Chat: id, Alias: event.AliasPrefix + id})
+		}
+		b.ReportMetric((heap()-before)/1e6, "MB-heap/aliases")
+		b.ReportMetric(float64(len(c.origins())-size)/1e6, "MB-checkpoint/aliases")
 	}
 }

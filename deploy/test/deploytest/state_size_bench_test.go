@@ -60,6 +60,13 @@ func BenchmarkCapacity(b *testing.B) {
 			apply(with(e, event.ChatEnded))
 		})
 	})
+	b.Run("conversation with the help desk/700000", func(b *testing.B) { // subtract a closed chat to get its cost
+		measure(b, 700_000, 1000, time.Hour, func(i int, apply func(event.Event)) {
+			e := event.Event{Chat: fmt.Sprint("chat-", i), User: "user", Via: event.ViaTakeover}
+			apply(with(e, event.HandoverRequested))
+			apply(with(e, event.ChatEnded))
+		})
+	})
 	b.Run("remembered id/900000", func(b *testing.B) {
 		measure(b, 900_000, 1_000_000, 0, func(_ int, apply func(event.Event)) {
 			apply(with(event.Event{Chat: "chat", User: "user"}, event.MessageUser))
