@@ -140,7 +140,8 @@ func (c *chat) isStale(ev timedEvent) bool {
 		return false
 	}
 	isNudge := func(at time.Time) bool { return at.Sub(first) >= longPause }
-	return c.waits || c.operatorInChat || len(c.steppedIn) > 0 || c.isTypedRating || c.isOldThanks || slices.ContainsFunc(c.unanswered, isNudge)
+	isWithDesk := c.waits || c.operatorInChat || len(c.steppedIn) > 0
+	return isWithDesk || c.isTypedRating || c.isOldThanks || slices.ContainsFunc(c.unanswered, isNudge)
 }
 
 // respond records a response time. An answer from the bot implies that the human agent has left the
