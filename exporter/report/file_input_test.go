@@ -121,12 +121,13 @@ func TestColumnsOfChatLogDecideWhatIsKnown(t *testing.T) {
 	require.NotContains(t, text, "recognized for handovers or fallbacks")
 }
 
-func TestHumanAgentsWithoutRequestsLeaveHandoverRateUnknown(t *testing.T) {
+func TestHumanAgentsWithoutRequestsGiveAHandoverRateButNoWaits(t *testing.T) {
 	var l chatLog
 	l.exchange(logStart, "shop", "a")
 	l.exchange(logStart, "shop", "b", event.Event{Kind: event.MessageOperator})
 	r := l.report(t, nil)
-	requireValues(t, r, map[string]string{"Containment rate": "0.5", "Human agent messages": "1", "Chat handover rate": ""})
+	requireValues(t, r, map[string]string{"Containment rate": "0.5", "Human agent messages": "1", "Chat handover rate": "0.5"})
+	requireValues(t, r, map[string]string{"Average handover wait time": "", "Missed handover rate": "", "Direct requests": ""})
 	require.NotContains(t, render(t, r.Table), "recognized for handovers or fallbacks")
 }
 

@@ -52,8 +52,8 @@ func TestWarningCountsOnlyTheRejectedEventsThatCanAffectTheResult(t *testing.T) 
 		"in an earlier contact":      {december(6, 0, 1), message, "chats report verdict why"},
 		"in the last minute":         {december(10, 23, 59), message, "chats report verdict why"},
 		"in a chat that goes on":     {december(11, 23, 59), message, "chats verdict why"},
-		"in a repeat contact":        {december(14, 23, 59), message, "chats"},
-		"later":                      {december(15, 0, 1), message, ""},
+		"in a repeat contact":        {december(16, 23, 59), message, "chats"},
+		"later":                      {december(17, 0, 1), message, ""},
 		"late rating":                {december(19, 0, 1), rating, "chats verdict why"},
 	}) {
 		t.Run(name, func(t *testing.T) {

@@ -82,7 +82,7 @@ func TestColumnSumsEqualMetrics(t *testing.T) {
 		{`bot_chats_recontacted_total`, "came_back", ""},
 		{`bot_chat_duration_seconds_sum`, "length_seconds", ""},
 		{`bot_topic_chats_total.*topic="returns"`, "", "topic=returns"},
-		{`bot_handover_chats_total`, "", "handover=.+"},
+		{`bot_handover_chats_total`, "", "handover_via=.+"},
 		{`bot_handover_chats_total.*via="ticket"`, "", "handover_via=ticket"},
 		{`bot_handover_requests_total`, "handover_requests", ""},
 		{`bot_handover_wait_seconds_count`, "handovers_accepted", ""},

@@ -47,14 +47,15 @@ func TestSharesEqualMetrics(t *testing.T) {
 		}
 		return n
 	}
+	const missed = `bot_handover_unanswered_total -bot_handover_late_total`
 	shares := map[string]struct{ part, whole string }{
 		"BotChatsAbandoned":       {`bot_chats_outcome_total.*"abandoned"`, `bot_chats_outcome_total -bot_chats_outcome_total.*"unengaged"`},
 		"BotSilent":               {`bot_chats_outcome_total.*"abandoned"`, `bot_chats_outcome_total -bot_chats_outcome_total.*"unengaged"`},
 		"BotSegmentUnhealthy":     {`bot_chats_outcome_total.*"abandoned"`, `bot_chats_outcome_total -bot_chats_outcome_total.*"unengaged"`},
 		"BotHandoverRateHigh":     {`bot_handover_chats_total`, `bot_chats_started_total`},
-		"Containment rate":        {`bot_chats_outcome_total.*"(abandoned|escalated)"`, `bot_chats_outcome_total -bot_chats_outcome_total.*"unengaged"`},
+		"Containment rate":        {`bot_chats_outcome_total.*"(abandoned|escalated)"`, `bot_chats_outcome_total -bot_chats_outcome_total.*"(unengaged|transferred)"`},
 		"BotHandoverFell":         {`bot_chats_started_total -bot_handover_chats_total`, `bot_chats_started_total`},
-		"BotHandoverUnanswered":   {`bot_handover_unanswered_total`, `bot_handover_unanswered_total bot_handover_wait_seconds_count`},
+		"BotHandoverUnanswered":   {missed, missed + ` bot_handover_wait_seconds_count`},
 		"BotHandoverWaitLong":     {``, `bot_handover_wait_seconds_count`},
 		"BotFallbackRateHigh":     {`bot_fallbacks_total`, `bot_messages_total.*"bot" -bot_proactive_messages_total`},
 		"BotAnswersSlow":          {``, `bot_response_seconds_count.*sender="bot"`},
