@@ -114,7 +114,7 @@ func topicChats(c *referencePeriod, outcome string) float64 {
 }
 
 func containedWithTopic(c *referencePeriod) float64 {
-	return topicChats(c, "contained") + topicChats(c, "resolved") + topicChats(c, "transferred")
+	return topicChats(c, "contained") + topicChats(c, "resolved")
 }
 
 func segmentChats(c *referencePeriod, outcomes ...string) (sum float64) {
@@ -125,11 +125,15 @@ func segmentChats(c *referencePeriod, outcomes ...string) (sum float64) {
 }
 
 func engagedWithSegment(c *referencePeriod) float64 {
-	return segmentChats(c, "contained", "resolved", "transferred", "escalated", "abandoned")
+	return segmentChats(c, "contained", "resolved", "escalated", "abandoned")
 }
 
 func segmentVotes(c *referencePeriod) float64 {
 	return c.increase("bot_segment_csat_votes_total", c.itemLabels("segment")...)
+}
+
+func chatsWithRequests(c *referencePeriod) float64 {
+	return c.increase("bot_handover_chats_total") - c.increase("bot_handover_unrequested_total")
 }
 
 func requestsVia(c *referencePeriod, via string) float64 {
@@ -180,7 +184,8 @@ var kpiRules = map[string]func(*referencePeriod) float64{
 	"Average length of a chat":      func(c *referencePeriod) float64 { return c.mean("bot_chat_duration_seconds") },
 	"Messages of the user per chat": func(c *referencePeriod) float64 { return c.mean("bot_chat_user_messages") },
 	"Containment": func(c *referencePeriod) float64 {
-		return 1 - (c.increase("bot_chats_outcome_total", `outcome="escalated"`)+c.increase("bot_chats_outcome_total", `outcome="abandoned"`))/engagedChats(c)
+		failed := c.increase("bot_chats_outcome_total", `outcome="escalated"`) + c.increase("bot_chats_outcome_total", `outcome="abandoned"`)
+		return 1 - failed/(engagedChats(c)-c.increase("bot_chats_outcome_total", `outcome="transferred"`))
 	},
 	"Abandoned": func(c *referencePeriod) float64 {
 		return c.increase("bot_chats_outcome_total", `outcome="abandoned"`) / engagedChats(c)
@@ -202,9 +207,9 @@ var kpiRules = map[string]func(*referencePeriod) float64{
 	"Handover rate of chats": func(c *referencePeriod) float64 {
 		return c.increase("bot_handover_chats_total") / c.increase("bot_chats_started_total")
 	},
-	"Chats with requests": func(c *referencePeriod) float64 { return c.increase("bot_handover_chats_total") },
+	"Chats with requests": chatsWithRequests,
 	"Chats without requests": func(c *referencePeriod) float64 {
-		return c.increase("bot_chats_started_total") - c.increase("bot_handover_chats_total")
+		return c.increase("bot_chats_started_total") - chatsWithRequests(c)
 	},
 	"Direct requests": func(c *referencePeriod) float64 { return c.increase("bot_handover_requests_total", `cause="direct"`) },
 	"Requests after fallback": func(c *referencePeriod) float64 {
@@ -355,16 +360,21 @@ var kpiRules = map[string]func(*referencePeriod) float64{
 	"Topic outcomes, Containment rate": func(c *referencePeriod) float64 {
 		return containedWithTopic(c) / (containedWithTopic(c) + topicChats(c, "escalated") + topicChats(c, "abandoned"))
 	},
-	"Chats by segment": func(c *referencePeriod) float64 { return engagedWithSegment(c) + segmentChats(c, "unengaged") },
+	"Chats by segment": func(c *referencePeriod) float64 {
+		return engagedWithSegment(c) + segmentChats(c, "unengaged", "transferred")
+	},
 	"Segments, Containment rate": func(c *referencePeriod) float64 {
-		return segmentChats(c, "contained", "resolved", "transferred") / engagedWithSegment(c)
+		return segmentChats(c, "contained", "resolved") / engagedWithSegment(c)
 	},
 	"Segments, Escalation rate":  func(c *referencePeriod) float64 { return segmentChats(c, "escalated") / engagedWithSegment(c) },
 	"Segments, Abandonment rate": func(c *referencePeriod) float64 { return segmentChats(c, "abandoned") / engagedWithSegment(c) },
 	"Segments, Engaged chats":    engagedWithSegment,
 	"Segments, Votes":            segmentVotes,
 	"Segments, CSAT score": func(c *referencePeriod) float64 {
-		return c.increase("bot_segment_csat_points_total", c.itemLabels("segment")...) / segmentVotes(c)
+		points := c.increase("bot_segment_csat_points_total", c.itemLabels("segment")...)
+		points += c.increase("bot_segment_csat_changed_points_total", c.itemLabels("segment", `direction="up"`)...)
+		points -= c.increase("bot_segment_csat_changed_points_total", c.itemLabels("segment", `direction="down"`)...)
+		return points / segmentVotes(c)
 	},
 	"Segments, Cost": func(c *referencePeriod) float64 {
 		return c.increase("bot_segment_cost_total", c.itemLabels("segment currency")...)
