@@ -75,12 +75,21 @@ func required(name, events string, evidence Count, tallies ...*Tally) Signal {
 func RequiredSignals(modules []*Module) (list []*Signal) {
 	for _, m := range modules {
 		for i := range m.KPIs {
-			for _, s := range m.KPIs[i].Requires {
+			for _, s := range m.KPIs[i].signals() {
 				if !slices.Contains(list, s) {
 					list = append(list, s)
 				}
 			}
 		}
+	}
+	return list
+}
+
+// signals returns the signals that the KPI or a term of its numerator requires.
+func (k KPI) signals() []*Signal {
+	list := slices.Clone(k.Requires)
+	for _, term := range k.Numerator.Series {
+		list = append(list, term.Requires...)
 	}
 	return list
 }

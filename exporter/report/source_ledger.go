@@ -45,7 +45,7 @@ func newLedger(families []metric.Family, q *Query) *ledger {
 				l.parts[i][side] = append(l.parts[i][side], len(l.terms))
 				t := newTerm(s, q.Labels(k), q.UserWindow)
 				t.isList = !hasChartValues(k)
-				t.requires = k.RequiredPerBot()
+				t.requires = slices.Concat(k.RequiredPerBot(), s.Requires)
 				l.terms = append(l.terms, t)
 				if s.UpTo > 0 {
 					t.unrecorded = true
