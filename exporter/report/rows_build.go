@@ -192,8 +192,8 @@ func (b *builder) itemRows(row Row, kpi int, groups []string, item string) []Row
 				row.Previous = math.NaN()
 			}
 			row.missing = missing
-			if missing == nil && b.isPremature(cell{kpi, len(b.spans) + i, key.group}) {
-				row.missing = closedChats
+			if missing == nil {
+				row.missing = b.missingOutcomes(cell{kpi, len(b.spans) + i, key.group})
 			}
 			if b.result.unrecorded[cell{kpi, len(b.spans) + i, key.group}] {
 				row.missing = unrecordedBucket
@@ -222,7 +222,7 @@ func (b *builder) number(c cell, absent float64, missing *collectors.Signal) flo
 	switch {
 	case b.result.expired.isWrong(&b.query.KPIs[c.kpi], b.query.Spans[c.span], b.window):
 		return math.NaN()
-	case b.uncountedSignal(&b.query.KPIs[c.kpi], b.query.Spans[c.span]) != nil, b.isPremature(c):
+	case b.uncountedSignal(&b.query.KPIs[c.kpi], b.query.Spans[c.span]) != nil, b.missingOutcomes(c) != nil:
 		return math.NaN()
 	case isRolling(&b.query.KPIs[c.kpi]) && b.result.windows.lacks(b.query.UserWindow, b.query.Spans[c.span]):
 		b.missingWindow = b.query.UserWindow

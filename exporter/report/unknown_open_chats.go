@@ -19,11 +19,15 @@ const openChatsReason = "most chats are still open, and get their outcomes when 
 // closedChats is the signal that the rates of outcomes lack until then.
 var closedChats = &collectors.Signal{Name: "closed chats", Reason: openChatsReason}
 
+// ownOutcomes is the signal that the containment rate of a router bot lacks.
+var ownOutcomes = &collectors.Signal{Name: "own outcomes", Reason: "the bot transfers most chats to other bots, whose rates include them"}
+
 // The indexes of the KPIs in Query.Progress.
 const (
 	chatsStarted = iota
 	chatsClosed
 	chatsClosedWithBot
+	chatsTransferred
 )
 
 // progressQuery returns Query.Progress, which has a span for each day of both periods. Long periods need no such detail.
@@ -33,6 +37,7 @@ func progressQuery(p Period) *Query {
 		chatsStarted:       collectors.Chats,
 		chatsClosed:        collectors.Number("", "", closed),
 		chatsClosedWithBot: collectors.Number("", "", closed.Not("outcome", session.Escalated, session.Unengaged)),
+		chatsTransferred:   collectors.Number("", "", closed.Is("outcome", session.Transferred)),
 	}}
 	step := Day
 	if daysIn(p.TimeRange) > 366 {
@@ -81,7 +86,31 @@ func (r *Report) progressOf(within Pair) iter.Seq2[Pair, func(kpi, span int) flo
 	}
 }
 
-// isPremature reports whether a cell is a rate of outcomes that cannot be known yet.
-func (b *builder) isPremature(c cell) bool {
-	return isOutcomeRate(&b.query.KPIs[c.kpi]) && b.awaitsOutcomes(b.pairOf(c.group), b.query.Spans[c.span].To)
+// isRouter reports whether the matching chats belong to one bot that transfers nearly all of them. Only its failures are left.
+func (r *Report) isRouter(within Pair) bool {
+	const minShare = 0.8
+	var bots []string
+	var transferred, closedWithBot float64
+	for p, counts := range r.progressOf(within) {
+		bots = appendNew(bots, p.Bot)
+		for i := range r.progress.spans {
+			transferred += counts(chatsTransferred, i)
+			closedWithBot += counts(chatsClosedWithBot, i)
+		}
+	}
+	return len(bots) == 1 && transferred > minShare*closedWithBot
+}
+
+// missingOutcomes returns the signal that a cell lacks if it is a rate of outcomes that cannot be known, or else nil.
+func (b *builder) missingOutcomes(c cell) *collectors.Signal {
+	k := &b.query.KPIs[c.kpi]
+	switch {
+	case !isOutcomeRate(k):
+		return nil
+	case b.awaitsOutcomes(b.pairOf(c.group), b.query.Spans[c.span].To):
+		return closedChats
+	case k.Name == collectors.Containment.Name && b.isRouter(b.pairOf(c.group)):
+		return ownOutcomes
+	}
+	return nil
 }

@@ -100,3 +100,25 @@ func TestCurrentOutcomesAreUnknownOnlyForTheChannelWhoseChatsAreOpen(t *testing.
 	require.NoError(t, err)
 	requireValues(t, &Report{Sheet: *sheet}, map[string]string{"Containment rate|shop|email": "", "Containment rate|shop|web": "0.5"})
 }
+
+func TestRouterHasNoContainmentRateButItsFailuresCountInTheTotal(t *testing.T) {
+	var l chatLog
+	for i := range 50 {
+		at, user := logStart.Add(time.Duration(i)*time.Minute), strconv.Itoa(i)
+		if i%10 == 0 {
+			l.exchange(at, "router", user, event.Event{Kind: event.MessageUser}, event.Event{Kind: event.ChatEnded})
+			continue
+		}
+		l.exchange(at, "router", user, event.Event{Kind: event.ChatEnded, Transferred: true})
+		l.exchange(at, "billing", user, event.Event{Kind: event.ChatEnded})
+	}
+	events := &Events{Config: collectors.Defaults(), Run: func(_ context.Context, set *collectors.Set) (time.Time, error) {
+		for _, e := range l {
+			set.Apply(e.Time, &e, nil)
+		}
+		return logStart.AddDate(0, 0, 1), nil
+	}}
+	for bot, want := range map[string]string{"": "0.9", "billing": "1", "router": ""} {
+		requireValues(t, mustMake(t, events, Options{Period: daysOfLog(0, 0), Bot: bot}), map[string]string{"Containment rate": want})
+	}
+}
