@@ -202,15 +202,17 @@ until query <<< 'bot_exporter_ready == 1' | grep value; do sleep 0.1; done
 curl -sS http://127.0.0.1:9090/api/v1/rules | grep -oE '"name":"Bot[A-Za-z]*"|bot-[a-z]*\.yml|https?://[^/]*/d/' | sort -u
 nats stream info BOT_EVENTS --json | grep max_age
 ` + printStatusPage
-	tiles := map[string]float64{"Users (last $window)": 1, "Chats": 1, "Containment rate": 0, "Chat handover rate": 100, "CSAT score": 4}
+	tiles := map[string]float64{"Users (last $window)": 1, "Chats": 1, "Chat handover rate": 100, "CSAT score": 4}
 	for title := range tiles {
 		script += fmt.Sprintf("printf '%s: '\nquery <<'END'\n%s\nEND\n", title, overviewQuery(t, title))
 	}
+	script += fmt.Sprintf("printf 'Containment rate: '\nquery <<'END'\n%s\nEND\n", overviewQuery(t, "Containment rate"))
 	script += `grep folder: etc/grafana/provisioning/dashboards/*.yaml
 grep '"title": "Bot overview"' ."$(sed -n 's/^ *path: //p' etc/grafana/provisioning/dashboards/*.yaml)"/*.json
 `
 
 	out := pasted(t, script)
+	assert.Regexp(t, `Containment rate: .*"result":\[\]`, out, "the rate has no value until a chat has been contained")
 	for title, want := range tiles {
 		assert.InDelta(t, want, printedValue(t, out, title), 1e-9, title)
 	}
