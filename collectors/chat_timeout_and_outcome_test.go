@@ -87,10 +87,6 @@ func inChat(chat, line string) string {
 	return strings.Replace(line, `"chat":"c"`, `"chat":"`+chat+`"`, 1)
 }
 
-func storedAgain(line string, old, now time.Time) string {
-	return strings.Replace(line, `"storedtime":"`+old.Format(time.RFC3339Nano), `"storedtime":"`+now.Format(time.RFC3339Nano), 1)
-}
-
 // assertSeries checks that got contains the wanted series, which use the format of nonZero. A
 // wanted value of 0 also matches a missing series.
 func assertSeries(t *testing.T, got map[string]float64, want []string) {

@@ -60,7 +60,7 @@ func (in *installation) countUntil(p *dayScenario, day float64, program string) 
 // runRelease runs release 0.12.0 until mondayMorning.
 func (in *installation) runRelease(p *dayScenario) {
 	in.countUntil(p, mondayMorning, proctest.BuildRelease(in.t, release012, in.t.TempDir()))
-	require.Positive(in.t, in.value(collectors.HandoverUnanswered.Name), "the release must have missed the weekend's requests")
+	require.Positive(in.t, in.value("bot_handover_unanswered_total"), "the release must have missed the weekend's requests")
 }
 
 // upgrade runs the current program for a week, and leaves it running. It calls check after each start and each recount.
@@ -91,7 +91,7 @@ func TestUpgradeInLongConversationsOpensNoIncident(t *testing.T) {
 	}
 	in.runRelease(p)
 	for _, channel := range []string{"web", "whatsapp", "email"} {
-		require.Positive(t, in.value(collectors.HandoverWaiting.Name, channel), channel)
+		require.Positive(t, in.value("bot_handover_waiting", channel), channel)
 	}
 	check()
 	in.upgrade(p, check)
@@ -104,7 +104,7 @@ func TestUpgradeInLongConversationsGivesTheReportOfAFreshExporter(t *testing.T) 
 	in.upgrade(p, func() {})
 	fresh := newInstallation(t, nil, deskFlags(t, deskMapping, "")...)
 	fresh.countUntil(p, 25.5, proctest.Program(t))
-	require.Positive(t, fresh.value(collectors.HandoverLate.Name))
+	require.Positive(t, fresh.value("bot_handover_late_total"))
 	require.Equal(t, fresh.dailyReports(p.day(-3), p.day(24)), in.dailyReports(p.day(-3), p.day(24)))
 }
 
@@ -121,7 +121,7 @@ func TestReplicasAgreeOnLongConversationsThroughKills(t *testing.T) {
 	for _, in := range []*installation{killed, steady} {
 		in.countUntil(p, 20, proctest.Program(t))
 	}
-	require.Positive(t, steady.value(collectors.HandoverLate.Name))
+	require.Positive(t, steady.value("bot_handover_late_total"))
 	require.Equal(t, steady.kpis(), killed.kpis())
 }
 
@@ -181,6 +181,6 @@ func TestPartitionsAddUpOnLongConversations(t *testing.T) {
 	}
 	maps.DeleteFunc(want, isLearned)
 	maps.DeleteFunc(sum, isLearned)
-	require.Contains(t, want, collectors.HandoverLate.Name+`{bot="shop",channel="web",wait="long"}`)
+	require.Contains(t, want, `bot_handover_late_total{bot="shop",channel="web",wait="long"}`)
 	require.InDeltaMapValues(t, want, sum, 1e-3)
 }

@@ -53,14 +53,17 @@ func (t *State) resolveAlias(e *event.Event, now int64) {
 // crypt encrypts or decrypts a chat ID with a key that the state does not hold, because it derives from the alias.
 func (t *State) crypt(text, alias string, origin uint64) string {
 	hash := t.hash.hash('k', alias)
-	var key, nonce [aes.BlockSize]byte
-	binary.LittleEndian.PutUint64(key[:], hash.Hi)
-	binary.LittleEndian.PutUint64(key[8:], hash.Lo)
-	binary.LittleEndian.PutUint64(nonce[:], origin)
-	block, _ := aes.NewCipher(key[:]) // It fails only for a key of another size.
+	key := blockOf(hash.Hi, hash.Lo)
+	block, _ := aes.NewCipher(key) // It fails only for a key of another size.
 	result := []byte(text)
-	cipher.NewCTR(block, nonce[:]).XORKeyStream(result, result)
+	cipher.NewCTR(block, blockOf(origin, 0)).XORKeyStream(result, result)
 	return string(result)
+}
+
+// blockOf returns an AES block that consists of two words.
+func blockOf(first, second uint64) []byte {
+	block := binary.LittleEndian.AppendUint64(nil, first)
+	return binary.LittleEndian.AppendUint64(block, second)
 }
 
 // aliasesByOrigin returns the keys of the aliases of each chat ID.

@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/commandtest"
-	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
@@ -87,7 +86,7 @@ func TestBackfilledReportMovesLateAcceptancesToTheMiss(t *testing.T) {
 	assert.InDeltaSlice(t, []float64{3.0 / 144, 0, 1.0 / 144}, missedRates(t, "--prometheus.url="+server.URL()), 1.0/144)
 
 	t.Run("samples of a release without late acceptances", func(t *testing.T) {
-		response, err := http.Post(server.URL()+"/api/v1/admin/tsdb/delete_series?match[]="+collectors.HandoverLate.Name, "", nil)
+		response, err := http.Post(server.URL()+"/api/v1/admin/tsdb/delete_series?match[]=bot_handover_late_total", "", nil)
 		require.NoError(t, err)
 		require.NoError(t, response.Body.Close())
 		require.Equal(t, http.StatusNoContent, response.StatusCode)
