@@ -213,7 +213,8 @@ func (c *comparison) objection(day Range) Reason {
 		c.Chats.hasCutChats(day, mayBeCut),
 		c.countedIgnored(day),
 		(mayLackChats || !c.correctsMapping()) && c.droppedEvents(day),
-		mayLackChats && (c.lostRatings(day) || c.lostRepeatContacts(day)):
+		mayLackChats && (c.lostRatings(day) || c.lostRepeatContacts(day)),
+		c.countsWaitingEventsAgain(day):
 		return lacksChats
 	case !c.correctsInput() && stored.exceeds(replayed, collectors.Events.Name): // No counting rule removes events.
 		return otherMessages

@@ -1,11 +1,13 @@
 package history
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
 // An event can refer to a chat, a message or a rating of more than a week before. The functions in this file look for signs that a
@@ -21,7 +23,7 @@ func (c *comparison) countedIgnored(day Range) bool {
 	if hasOtherDuplicates && c.lacksMessagesWithin(day, int64(c.Settings.DedupWindow)) {
 		return true
 	}
-	hasMissedSome := stored[ignoredTests] > replayed[ignoredTests] || stored[casesSeries] > replayed[casesSeries]
+	hasMissedSome := stored[ignoredTests] > replayed[ignoredTests] || stored.exceeds(replayed, casesSeries)
 	return hasMissedSome && c.lacksMessagesWithin(day, int64(c.Settings.OriginRetention()))
 }
 
@@ -43,19 +45,29 @@ func (c *comparison) droppedEvents(day Range) bool {
 	return c.stored.during(day).exceeds(c.replayed.during(day), collectors.Events.Name)
 }
 
+// countsWaitingEventsAgain reports whether the replay has counted events on a day that had waited only because it lacks their chats.
+func (c *comparison) countsWaitingEventsAgain(day Range) bool {
+	_, waiting := c.newlyDropped(Range{day.From - int64(session.CaseWindow), day.To})
+	return waiting > 0 && !c.correctsMapping() && c.replayed.during(day).exceeds(c.stored.during(day), collectors.Events.Name)
+}
+
 // lostRatings reports whether the replay has counted ratings without the chats or the earlier ratings that they refer to.
 func (c *comparison) lostRatings(day Range) bool {
-	lostBadRatings := c.replayed.during(day)[badRatings] < c.stored.during(day)[badRatings]
-	if lostBadRatings && !c.correctsMapping() { // a mapping also decides on scores and outcomes
+	storedSteps := c.stored.during(day)
+	replayedSteps := c.replayed.during(day)
+	if replayedSteps[badRatings] < storedSteps[badRatings] && !c.correctsMapping() { // a mapping also decides on scores and outcomes
 		return true
 	}
 	stored := pairTally(c.storedDays, day)
 	replayed := pairTally(c.Days, day)
-	if repeatedRatings(c.replayed.during(day), replayed) < repeatedRatings(c.stored.during(day), stored) {
+	if repeatedRatings(replayedSteps, replayed) < repeatedRatings(storedSteps, stored) {
 		return true
 	}
+	stored.add(storedSteps.only(repeatsSeries))
+	replayed.add(replayedSteps.only(repeatsSeries))
 	metrics := []string{
-		collectors.FeedbackChanges.Name, collectors.CSATChanges.Name, collectors.SegmentCSATVotes.Name, collectors.AgentFeedback.Name,
+		repeatsSeries, collectors.FeedbackChanges.Name, collectors.CSATChanges.Name, collectors.SegmentCSATVotes.Name,
+		collectors.AgentFeedback.Name,
 	}
 	for series, n := range stored {
 		name, pair, _ := strings.Cut(series, labelSeparator)
@@ -68,16 +80,24 @@ func (c *comparison) lostRatings(day Range) bool {
 	return false
 }
 
-// repeatedRatings returns the number of ratings and surveys that have repeated or changed an earlier one.
+// repeatedRatings derives the total of repeatsSeries, which the days of releases up to 0.12.0 lack.
 func repeatedRatings(events, byPair tally) int64 {
 	all := events[eventsOf(event.FeedbackGiven)] + events[eventsOf(event.CSATSubmitted)] + events[eventsOf(event.CSATOffered)]
 	return all - byPair.sum(collectors.Feedback.Name, collectors.CSATScore.Name, collectors.CSATOffered.Name)
 }
 
-// lostRepeatContacts reports whether the replay has other repeat contacts although it has the same chats.
+// lostRepeatContacts reports whether a bot and channel has other repeat contacts in the replay, but the same chats and users.
 func (c *comparison) lostRepeatContacts(day Range) bool {
 	stored := c.stored.during(day)
 	replayed := c.replayed.during(day)
-	hasSameChats := stored.equals(replayed, collectors.ChatsOutcome.Name)
-	return !c.correctsMapping() && hasSameChats && !stored.equals(replayed, collectors.ChatsRecontacted.Name)
+	corrected := stored.changedPairs(replayed, collectors.ChatsOutcome.Name)
+	if c.correctsMapping() {
+		maps.Copy(corrected, differingPairs(stored, replayed, activeUsers, recentUsers))
+	}
+	for pair := range stored.changedPairs(replayed, collectors.ChatsRecontacted.Name) {
+		if !corrected[pair] {
+			return true
+		}
+	}
+	return false
 }

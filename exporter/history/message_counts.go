@@ -1,12 +1,15 @@
 package history
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/cespare/xxhash/v2"
 
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -54,21 +57,36 @@ func (c *messageCounts) moveTo(day *Day, step Step) {
 	*c = (*c)[:0]
 }
 
-// casesSeries is the name under which a Day has the number of chats that opened in a case, and so depend on the previous week.
-const casesSeries = "chats_in_cases"
+// The names under which a Day has the numbers of events that depend on the previous week, by bot and channel.
+const (
+	casesSeries   = "chats_in_cases"
+	repeatsSeries = "repeated_ratings" // including changed ratings and reminders of surveys
+)
 
-// readHelpDesk adds the changes of casesSeries to a step of the day. It also adds the events that wait for their chat to the ignored
-// events, so that a replay has an outcome for each message in the same step, as the days of releases up to 0.12.0 do.
-func (r *metricReader) readHelpDesk(day *Day, step Step) {
+// countDependent counts an event that a replay counts differently if it lacks the previous week.
+func (r *metricReader) countDependent(f *session.Fact) {
+	isRating := f.Kind == event.FeedbackGiven || f.Kind == event.CSATSubmitted || f.Kind == event.CSATOffered
+	isFirst := f.FirstRating || f.FirstCSAT || f.FirstSurvey
+	switch {
+	case f.FoundCase:
+		r.dependent[casesSeries+labelSeparator+pairKey(r.set.PairLabels(f.Pair))]++
+	case isRating && !isFirst:
+		r.dependent[repeatsSeries+labelSeparator+pairKey(r.set.PairLabels(f.Pair))]++
+	}
+}
+
+// readDependent adds the counts of countDependent to a step of the day. It also adds the events that wait for their chat to the
+// ignored events, so that a replay has an outcome for each message in the same step, as the days of releases up to 0.12.0 do.
+func (r *metricReader) readDependent(day *Day, step Step) {
+	for _, series := range slices.Sorted(maps.Keys(r.dependent)) {
+		day.addChange(series, whole, step, r.dependent[series])
+	}
+	clear(r.dependent)
 	waiting := r.set.WaitingEvents()
 	if waiting != r.waiting {
 		day.addChange(ofUnknownChats, whole, step, int64(waiting)-int64(r.waiting))
 	}
-	if r.cases > 0 {
-		day.addChange(casesSeries, whole, step, r.cases)
-	}
 	r.waiting = waiting
-	r.cases = 0
 }
 
 // addChange adds a point for a series that the day may already have, because the encoding merges series of the same name.

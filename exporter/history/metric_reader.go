@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -62,12 +63,12 @@ func RecordedBucket(def *metric.Def) (bound float64, name string) {
 
 // metricReader finds out how the series of a Set have changed since it last read them.
 type metricReader struct {
-	set      *collectors.Set
-	removals uint64
-	families []followedFamily
-	messages messageCounts // since the last read
-	waiting  uint64        // the last value of collectors.EventsWaiting
-	cases    int64         // since the last read; see casesSeries
+	set       *collectors.Set
+	removals  uint64
+	families  []followedFamily
+	messages  messageCounts    // since the last read
+	waiting   uint64           // the last value of collectors.EventsWaiting
+	dependent map[string]int64 // since the last read; see countDependent
 
 	scalars   []float64 // buffer
 	histogram metric.HistogramValue
@@ -96,7 +97,7 @@ type seriesID struct {
 // newMetricReader returns a reader that adds the future changes of set to the day. The first change of a level is
 // its whole value.
 func newMetricReader(set *collectors.Set, day *Day) *metricReader {
-	r := &metricReader{set: set, removals: set.Removals()}
+	r := &metricReader{set: set, removals: set.Removals(), dependent: map[string]int64{}}
 	for _, f := range set.Families() {
 		if def := f.Def(); isRecorded(def) {
 			r.families = append(r.families, followedFamily{Family: f, name: def.Name, isLevel: IsLevel(def)})
@@ -113,7 +114,7 @@ func newMetricReader(set *collectors.Set, day *Day) *metricReader {
 func (r *metricReader) clone() *metricReader {
 	c := &metricReader{set: r.set, removals: r.removals, families: slices.Clone(r.families), messages: slices.Clone(r.messages)}
 	c.waiting = r.waiting
-	c.cases = r.cases
+	c.dependent = maps.Clone(r.dependent)
 	for i := range c.families {
 		c.families[i].series = slices.Clone(c.families[i].series)
 	}
@@ -165,7 +166,7 @@ func (r *metricReader) read(day *Day, step Step, at int64) {
 		r.readFamily(&r.families[i], day, step, at)
 	}
 	r.messages.moveTo(day, step)
-	r.readHelpDesk(day, step)
+	r.readDependent(day, step)
 }
 
 // readLevels is a faster form of read for the case that only time has passed.

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -19,8 +20,8 @@ var outcomes = []string{
 
 // compared lists the metrics of a tally.
 var compared = append([]string{
-	messagesSeries, casesSeries, collectors.Messages.Name, collectors.ChatsOutcome.Name, collectors.ChatsRecontacted.Name,
-	collectors.LabelOverflow.Name,
+	messagesSeries, casesSeries, repeatsSeries, collectors.Messages.Name, collectors.ChatsOutcome.Name,
+	collectors.ChatsRecontacted.Name, collectors.LabelOverflow.Name,
 }, outcomes...)
 
 // The names under which a tally has the visits and the badly rated chats.
@@ -63,6 +64,13 @@ func (t tally) sum(metrics ...string) (n int64) {
 	return n
 }
 
+// only returns the series of a metric.
+func (t tally) only(metric string) tally {
+	selected := maps.Clone(t)
+	maps.DeleteFunc(selected, func(series string, _ int64) bool { return metricOf(series) != metric })
+	return selected
+}
+
 // exceeds reports whether any series of a metric is higher than in the other tally.
 func (t tally) exceeds(other tally, metric string) bool {
 	for series, n := range t {
@@ -73,9 +81,17 @@ func (t tally) exceeds(other tally, metric string) bool {
 	return false
 }
 
-// equals reports whether all series of a metric are the same as in the other tally.
-func (t tally) equals(other tally, metric string) bool {
-	return !t.exceeds(other, metric) && !other.exceeds(t, metric)
+// changedPairs returns the bots and channels for which any series of a metric differs from the other tally.
+func (t tally) changedPairs(other tally, metric string) map[string]bool {
+	pairs := map[string]bool{}
+	for _, side := range []tally{t, other} {
+		for series := range side {
+			if name, labels := SplitSeries(series); name == metric && t[series] != other[series] {
+				pairs[pairKey(labels[0], labels[1])] = true
+			}
+		}
+	}
+	return pairs
 }
 
 // hasEventsMissingIn reports whether the other tally has fewer events of some kind, or fewer messages of some bot, channel and sender.

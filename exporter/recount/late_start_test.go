@@ -316,3 +316,38 @@ func TestRepeatContactOfACutChatKeepsItsOutcome(t *testing.T) {
 	require.Contains(t, keptDays(e.recount(automatic)), 6)
 	requireSameDays(t, days, e.days())
 }
+
+func TestAddedBotHidesNoRepetitionOfAnother(t *testing.T) {
+	t.Parallel()
+	for kind, fields := range map[string]string{"csat.submitted": `,"score":5`, "message.operator": ""} {
+		t.Run(kind, func(t *testing.T) {
+			s := dailyChats(12)
+			s.add(1.502, "short-1", kind, fields)
+			s.add(7.2, "short-1", kind, fields)
+			s.add(6.1, "hr", "message.user", "")
+			s.add(6.101, "hr", kind, fields)
+			s.add(7.3, "hr", kind, fields)
+			const withBots = `if .chat == "hr" then .bot = "hr" end`
+			b := startBroker(t, s.sorted())
+			dir := t.TempDir()
+			b.serve(dir, withMapping(t, `select(.chat != "hr") | `+withBots)).stop()
+			e := b.serve(dir, withMapping(t, withBots))
+			b.purge("", 2)
+			require.Contains(t, keptDays(e.recount(requested)), 7)
+		})
+	}
+}
+
+func TestEventsOfAnExpiredChatAreNotCountedWhenItsUserReturns(t *testing.T) {
+	t.Parallel()
+	s := dailyChats(15)
+	s.add(1.502, "short-1", "handover.requested", "")
+	s.add(7.2, "short-1", "message.operator", `,"late":true`)
+	s.add(12.2, "short-1", "message.user", "")
+	b := startBroker(t, s.sorted())
+	e := b.serve(t.TempDir(), withMapping(t, `if .late then {type, chat} end`))
+	days := e.days()
+	b.purge("", 2)
+	e.recount(automatic)
+	requireSameDays(t, days, e.days())
+}
