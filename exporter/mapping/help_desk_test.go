@@ -128,6 +128,7 @@ func TestTranscriptKeepsItsTimesAndIsNotLate(t *testing.T) {
 	}{
 		"ended after a day":    {"message.user handover.requested message.operator chat.ended", 25 * time.Hour, 600, 0, 0},
 		"without an end":       {"message.user handover.requested message.operator message.user", 3 * day, 600, 0, 0},
+		"one question":         {"message.user handover.requested message.operator", 3 * day, 600, 0, 0},
 		"ended an hour ago":    {"message.user handover.requested message.operator chat.ended", time.Hour, 600, 0, 0},
 		"a clock of last year": {"message.user handover.requested message.operator chat.ended", 365 * day, 0, 4, 0},
 		"a late turn":          {"message.user message.bot", time.Hour, 0, 0, 2},

@@ -21,18 +21,17 @@ func markTranscripts(outputs []Output) {
 	}
 }
 
-// isTranscript reports whether the outputs of one chat are more than a single turn. That takes a second user message, or the
-// end of the chat.
+// isTranscript reports whether the outputs of one chat are more than a single turn with the bot. That takes a second user message,
+// a human agent, or the end of the chat.
 func isTranscript(outputs []Output) bool {
 	questions := 0
-	hasEnd := false
 	for i := range outputs {
 		switch strings.TrimPrefix(outputs[i].kind, event.DefaultTypePrefix) {
 		case event.MessageUser.String():
 			questions++
-		case event.ChatEnded.String():
-			hasEnd = true
+		case event.MessageOperator.String(), event.HandoverAccepted.String(), event.ChatEnded.String():
+			return len(outputs) > 1
 		}
 	}
-	return questions > 1 || hasEnd && len(outputs) > 1
+	return questions > 1
 }

@@ -77,7 +77,7 @@ func TestWhyIncludesABotThatNeverHandsOver(t *testing.T) {
 		}
 	}
 	why := func(args ...string) string { return commandtest.ScriptOutput(t, &script, commands["why"], args...) }
-	assert.Contains(t, why("BotHandoverRateHigh", "--to=2025-12-02"), "Overall, 4% of 2001 chats had a handover request.")
+	assert.Contains(t, why("BotHandoverRateHigh", "--to=2025-12-02"), "Overall, 4% of 2001 chats had a handover.")
 	fall := why("BotHandoverFell", "--from=2025-12-03")
 	assert.Contains(t, fall, "100% of 1000 chats had no handover request, compared with 96% before.")
 	assert.Contains(t, fall, `Likely cause: bot "support"`)

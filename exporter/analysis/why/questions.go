@@ -26,7 +26,7 @@ var questions = []Question{
 		measure: abandonmentRate, idleTimeout: 3 * time.Minute, perTurn: true, abandonment: true,
 	},
 	{
-		names: []string{"BotHandoverRateHigh", "Chat handover rate"}, Cases: "chats", predicate: "had a handover request",
+		names: []string{"BotHandoverRateHigh", "Chat handover rate"}, Cases: "chats", predicate: "had a handover",
 		measure: handoverRate, finalAt: requestOrStart, needs: "handover requests",
 	},
 	{

@@ -197,7 +197,7 @@ func TestWhyDuringAnIncidentSeesHandoversAndCountsTheChatsThatItLeavesOut(t *tes
 		}
 		script.Add(now.Add(time.Duration(i-60)*time.Second), "shop", steps...)
 	}
-	require.Regexp(t, `^Since [\d-]+ \d\d:\d\d UTC, 90% of 50 chats had a handover request, compared with 0% before`, commandtest.ScriptOutput(t, &script, Command, "BotHandoverRateHigh"))
+	require.Regexp(t, `^Since [\d-]+ \d\d:\d\d UTC, 90% of 50 chats had a handover, compared with 0% before`, commandtest.ScriptOutput(t, &script, Command, "BotHandoverRateHigh"))
 	require.Regexp(t, `^This answer leaves out 50 chats with activity after .*\nOverall, 0% of 100 chats`, commandtest.ScriptOutput(t, &script, Command, "Containment rate"))
 	require.JSONEq(t, "50", string(jsonOutput(t, &script, "Containment rate")["excluded_chats"]))
 }
