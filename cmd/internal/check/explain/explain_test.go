@@ -228,6 +228,18 @@ func TestClockSkewIsDetected(t *testing.T) {
 	}
 }
 
+func TestAgeOfATranscriptIsNoClockSkew(t *testing.T) {
+	explainer := newTraffic()
+	for i := range 10 {
+		at := explainer.clock.Add(-48 * time.Hour).UnixNano()
+		kind := []event.Kind{event.MessageUser, event.MessageBot}[i%2]
+		explainer.sendAfter(time.Second, event.Event{Kind: kind, User: "ada", Time: at, HasTime: true, InTranscript: true})
+	}
+	explainer.End()
+	_, mistakes := explainer.Summary()
+	require.Empty(t, mistakes)
+}
+
 // Simulated traffic includes occasional clock skew and human agents who join without a request.
 // Neither must cause a warning.
 func TestSimulatedTrafficCausesNoWarnings(t *testing.T) {
