@@ -52,6 +52,7 @@ func (t *traffic) sendAfter(d time.Duration, e event.Event) string {
 	if err := event.NewDecoder(event.Config{}).Decode(nil, e.AppendJSON(nil, ""), &sent); err != nil {
 		panic(err)
 	}
+	sent.InTranscript = e.InTranscript
 	return joinLines(t.Explain(t.clock.UnixNano(), &sent, nil))
 }
 
