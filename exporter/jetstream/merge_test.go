@@ -2,6 +2,7 @@ package jetstream
 
 import (
 	"encoding/json"
+	"errors"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -143,9 +144,16 @@ func TestDeletedConsumerIsReplacedWithoutInterruption(t *testing.T) {
 	tm.send("a.x", "b.x")
 	c := tm.start("A,B")
 	c.waitCounts("a=1 b=1 lost=0")
-	for name := range tm.stream("B").ConsumerNames(t.Context()).Name() {
-		require.NoError(t, tm.js.DeleteConsumer(t.Context(), "B", name))
-	}
+	proctest.Until(t, "a consumer is deleted", func() (isDeleted bool) {
+		for name := range tm.stream("B").ConsumerNames(t.Context()).Name() {
+			err := tm.js.DeleteConsumer(t.Context(), "B", name)
+			if !errors.Is(err, jetstream.ErrConsumerNotFound) { // The source also creates and removes consumers to look up positions.
+				require.NoError(t, err)
+				isDeleted = true
+			}
+		}
+		return isDeleted
+	}, c.log.String)
 	tm.send("b.x", "a.x")
 	c.waitCounts("a=2 b=2 lost=0")
 	require.NotContains(t, c.log.String(), "stopped following")
