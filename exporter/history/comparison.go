@@ -216,10 +216,17 @@ func (c *comparison) objection(day Range) Reason {
 		mayLackChats && (c.lostRatings(day) || c.lostRepeatContacts(day)),
 		c.countsWaitingEventsAgain(day):
 		return lacksChats
-	case !c.correctsInput() && stored.exceeds(replayed, collectors.Events.Name): // No counting rule removes events.
+	case stored.exceeds(replayed, collectors.Events.Name) && !c.mayRemoveEvents(stored):
 		return otherMessages
 	case !c.correctsMapping() && replayed.sum(collectors.LabelOverflow.Name) > overflow+overflow/10:
 		return otherLabels
 	}
 	return ""
+}
+
+// mayRemoveEvents reports whether a correction can explain that a day has fewer events of some kind. No counting rule does that. On
+// a day that has no numbers of messages, the events of an added subject may instead have replaced those of a purged subject.
+func (c *comparison) mayRemoveEvents(stored tally) bool {
+	mayHaveOtherMessages := c.HasOtherSubjects && stored.sum(messagesSeries) == 0
+	return c.correctsInput() && !mayHaveOtherMessages
 }

@@ -80,3 +80,23 @@ func TestBacklogThatWasCountedLaterIsNotAddedToItsOwnDay(t *testing.T) {
 		{Range{Step(1).Start(), Step(2).Start()}, otherMessages},
 	}, c.doubts)
 }
+
+func TestOnlyACorrectionOfTheSameMessagesRemovesEvents(t *testing.T) {
+	old := tally{ratings: 5}
+	recent := tally{ratings: 5, botStream: 5}
+	for name, c := range map[string]struct {
+		stored                           tally
+		otherMapping, otherSubjects, may bool
+	}{
+		"same mapping":                 {recent, false, false, false},
+		"other mapping":                {old, true, false, true},
+		"other subjects":               {recent, true, true, true},
+		"other subjects on an old day": {old, true, true, false},
+	} {
+		correction := &Correction{IsRequested: true, HasOtherSubjects: c.otherSubjects}
+		if c.otherMapping {
+			correction.Recount.OtherMappingUntil = 1
+		}
+		assert.Equal(t, c.may, (&comparison{Correction: correction}).mayRemoveEvents(c.stored), name)
+	}
+}

@@ -21,6 +21,8 @@ type Correction struct {
 	Recount     Recount
 	KeepsUsers  bool // the replay has not remembered its users long enough to correct their numbers
 	IsRequested bool // a user has asked for the recount, so it may read more subjects and streams than the stored days have
+
+	HasOtherSubjects bool // the subject filter has changed at some time
 }
 
 // correctsMapping reports whether the user has declared the mapping of some stored days wrong.

@@ -89,6 +89,7 @@ func (j *job) replayFrom(ctx context.Context, from int64, before history.Reason)
 	correction := history.Correction{
 		Range: history.Range{From: from - 1, To: j.until()}, Settings: r.set.SettingsInUse(), Before: before,
 		Recount: j.recount.Status.Recount, KeepsUsers: j.keepsUsers, IsRequested: j.isRequested,
+		HasOtherSubjects: j.recount.HasOtherSubjects(),
 	}
 	correction.Days, correction.Chats = r.endRecording()
 	return r, correction.Plan(j.stored), nil
