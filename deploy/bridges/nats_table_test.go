@@ -59,8 +59,12 @@ func translateWithWarnings(t *testing.T, table string, messages ...string) (even
 		require.NoError(t, json.Unmarshal(line, &e))
 		events = append(events, e)
 	}
+	// Bento logs this on a busy machine when it exits, even though its HTTP server is disabled.
+	const shutdownRace = "Service failed to close HTTP server gracefully in time"
 	for _, match := range regexp.MustCompile(`level=(?:warning|error) msg="(.*?)"`).FindAllStringSubmatch(log.String(), -1) {
-		warnings = append(warnings, match[1])
+		if match[1] != shutdownRace {
+			warnings = append(warnings, match[1])
+		}
 	}
 	return events, warnings
 }
