@@ -214,6 +214,7 @@ func (c *comparison) objection(day Range) Reason {
 		c.countedIgnored(day),
 		(mayLackChats || !c.correctsMapping()) && c.droppedEvents(day),
 		mayLackChats && (c.lostRatings(day) || c.lostRepeatContacts(day)),
+		c.lostLongConversations(day),
 		c.countsWaitingEventsAgain(day):
 		return lacksChats
 	case stored.exceeds(replayed, collectors.Events.Name) && !c.mayRemoveEvents(stored):

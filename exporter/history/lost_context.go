@@ -45,6 +45,24 @@ func (c *comparison) droppedEvents(day Range) bool {
 	return c.stored.during(day).exceeds(c.replayed.during(day), collectors.Events.Name)
 }
 
+// lostLongConversations reports whether the replay has lost events of conversations that began before it. A help desk can keep a
+// missed request or an alias alive for longer than OriginRetention.
+func (c *comparison) lostLongConversations(day Range) bool {
+	untilClosed := Range{day.From, day.To + int64(c.Settings.LongestTimeout())} // An acceptance may count only when its chat closes.
+	lostAcceptances := c.stored.during(untilClosed).exceeds(c.replayed.during(untilClosed), acceptedLate)
+	if lostAcceptances && c.lacksMessagesWithin(day, int64(session.CaseWindow+c.Settings.OriginRetention())) {
+		return true
+	}
+	_, unknown := c.newlyDropped(day)
+	replayed := c.replayed.during(day)
+	for series, n := range c.stored.during(day).only(collectors.Events.Name) {
+		if lost := n - replayed[series]; lost > 0 && lost <= unknown {
+			return c.lacksMessagesWithin(day, day.From)
+		}
+	}
+	return false
+}
+
 // countsWaitingEventsAgain reports whether the replay has counted events on a day that had waited only because it lacks their chats.
 func (c *comparison) countsWaitingEventsAgain(day Range) bool {
 	_, waiting := c.newlyDropped(Range{day.From - int64(session.CaseWindow), day.To})
@@ -55,7 +73,10 @@ func (c *comparison) countsWaitingEventsAgain(day Range) bool {
 func (c *comparison) lostRatings(day Range) bool {
 	storedSteps := c.stored.during(day)
 	replayedSteps := c.replayed.during(day)
-	if replayedSteps[badRatings] < storedSteps[badRatings] && !c.correctsMapping() { // a mapping also decides on scores and outcomes
+	isChanged := func(metric string) bool { return len(storedSteps.changedPairs(replayedSteps, metric)) > 0 }
+	sources := []string{collectors.ChatsOutcome.Name, collectors.CSATScore.Name, collectors.Feedback.Name}
+	isCorrected := c.correctsMapping() && slices.ContainsFunc(sources, isChanged)
+	if replayedSteps[badRatings] < storedSteps[badRatings] && !isCorrected {
 		return true
 	}
 	stored := pairTally(c.storedDays, day)

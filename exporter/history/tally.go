@@ -21,15 +21,16 @@ var outcomes = []string{
 // compared lists the metrics of a tally.
 var compared = append([]string{
 	messagesSeries, casesSeries, repeatsSeries, collectors.Messages.Name, collectors.ChatsOutcome.Name,
-	collectors.ChatsRecontacted.Name, collectors.LabelOverflow.Name,
+	collectors.ChatsRecontacted.Name, collectors.CSATScore.Name, collectors.Feedback.Name, collectors.LabelOverflow.Name,
 }, outcomes...)
 
-// The names under which a tally has the visits and the badly rated chats.
+// The names under which a tally has the visits, the badly rated chats and the late acceptances.
 const (
 	activeUsers   = "active_users"
 	recentUsers   = "recent_users" // the active users whose previous visit was recent enough for any replay to know it
 	handoverUsers = "handover_users"
 	badRatings    = "bad_ratings"
+	acceptedLate  = "late_acceptances"
 )
 
 // Series of a tally.
@@ -141,6 +142,10 @@ func (s stepTallies) add(d *Day) {
 	}
 	for _, p := range d.BadRatings {
 		s.addPoint(badRatings, p)
+	}
+	for _, p := range d.LateAcceptances {
+		group, _ := d.LateAcceptance(p)
+		s.addPoint(acceptedLate+labelSeparator+pairKey(d.Groups[group].Bot, d.Groups[group].Channel), p)
 	}
 }
 

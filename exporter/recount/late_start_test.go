@@ -351,3 +351,41 @@ func TestEventsOfAnExpiredChatAreNotCountedWhenItsUserReturns(t *testing.T) {
 	e.recount(automatic)
 	requireSameDays(t, days, e.days())
 }
+
+func TestLongConversationsOutlastAnEditOfTheMapping(t *testing.T) {
+	t.Parallel()
+	for name, extend := range map[string]func(*script){
+		"late acceptance": func(s *script) {
+			s.add(1.1, "long", "handover.requested", "")
+			s.add(1.2, "long", "chat.ended", "")
+			s.add(3.2, "long", "handover.accepted", "")
+			s.add(3.2001, "long", "chat.ended", "")
+			s.add(7.2, "long", "message.operator", "")
+			s.add(7.3, "long", "message.user", "")
+		},
+		"alias": func(s *script) {
+			s.add(1.1, "long", "handover.requested", `,"alias":1`)
+			for _, n := range []float64{5.2, 10.2, 15.2} {
+				s.add(n, "long", "message.operator", `,"alias":1,"late":true`)
+			}
+		},
+		"bad rating": func(s *script) {
+			s.add(1.502, "short-1", "message.bot", "")
+			s.add(6.2, "short-1", "csat.submitted", `,"score":1`)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			const program = `if .late then {type, alias} end`
+			s := dailyChats(17)
+			extend(&s)
+			b := startBroker(t, s.sorted())
+			dir := t.TempDir()
+			b.serve(dir, withMapping(t, program)).stop()
+			e := b.serve(dir, withMapping(t, `select(.type != "typing") | `+program))
+			days := e.days()
+			b.purge("", 2)
+			require.Positive(t, e.recount(requested).ReplacedDays)
+			requireSameDays(t, days, e.days())
+		})
+	}
+}
