@@ -111,7 +111,7 @@ func TestCompanyWithOfficeHoursGetsFewNotifications(t *testing.T) {
 
 	falseAlarms = companyFalseAlarms(t, notify(t, listed.evaluate(t, history, twoMonths).Alerts(), twoMonths))
 	fmt.Printf("\nFalse alarms with a list of holidays: %s.\n", describeAlerts(falseAlarms))
-	publish(t, fmt.Sprintf("It gets %d if it lists its holidays", len(falseAlarms)))
+	publish(t, fmt.Sprintf("It gets about %d if it lists its holidays", len(falseAlarms)))
 	assert.LessOrEqual(t, len(falseAlarms), 5, "false alarms with a list of holidays")
 }
 
