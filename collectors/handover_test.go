@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
 func init() {
@@ -115,10 +116,13 @@ func TestTakeoverWithoutRequestCountsOneHandoverAndNoWait(t *testing.T) {
 			got := applyAndCompare(t, nil, append(lines, ev(1800, "chat.ended", ""))...)
 			assert.Equal(t, 1-total(got, "bot_handover_requests_total"), total(got, "bot_handover_unrequested_total"))
 			assertSeries(t, got, []string{
-				`bot_handover_chats_total{via="takeover"} 1`, `bot_topic_handovers_total{topic="billing"} 1`,
+				`bot_handover_chats_total{via="takeover"} 1`,
 				`bot_handover_users_active{window="1d"} 1`, `bot_user_returns_total 0`, `bot_handover_wait_seconds_count 0`,
 				`bot_handover_first_response_seconds_count 0`, `bot_handover_unanswered_total 0`,
 			})
+			if _, ok := moduleOf("topics"); ok { // TestDelete removes the module
+				assertSeries(t, got, []string{`bot_topic_handovers_total{topic="billing"} 1`})
+			}
 		})
 	}
 }
@@ -244,4 +248,42 @@ func TestLastingRiseInHandoversExplainsItsSegmentsButNoLaterRise(t *testing.T) {
 	}
 	run(1, 0.3, 0.8)
 	require.Equal(t, []string{"handover up", "segment_outcome 1 escalated up"}, r.alerting())
+}
+
+// Expired cases are removed a few at each step, so the table lags by an amount that depends on the steps.
+func TestCasesExpireOnTimeHoweverManyStepsTheClockTakes(t *testing.T) {
+	const cases, closed, week = 100, 1, 7 * oneDay
+	for _, test := range []struct {
+		accepted float64
+		want     float64
+	}{{closed + week - 1, cases}, {closed + week, 0}} {
+		var events []string
+		send := func(seconds float64, kind string) {
+			for chat := range cases { // The order changes, so that the last cases to be removed are read first.
+				if kind == "handover.accepted" {
+					chat = cases - 1 - chat
+				}
+				events = append(events, inChat(fmt.Sprint(chat), ev(seconds, kind, "")))
+			}
+		}
+		send(0, "handover.requested")
+		send(closed, "chat.ended")
+		send(test.accepted, "handover.accepted")
+		events = append(events, ev(test.accepted+oneDay, "custom", `"event":"the acceptances have timed out"`))
+		want := applyAndCompare(t, nil, events...)
+		require.Equal(t, test.want, total(want, "bot_handover_late_total"))
+
+		for name, prepare := range map[string]func(s *Set, next int64){
+			"no minutes":  func(s *Set, _ int64) { s.SkipMinutes() },
+			"early steps": func(s *Set, next int64) { s.AdvanceTo(next - 1) },
+		} {
+			r := newReplayer(Defaults())
+			r.apply([]byte(events[0]))
+			for _, line := range events[1:] {
+				prepare(r.set, reference.StoredTime([]byte(line), time.Time{}).UnixNano())
+				r.apply([]byte(line))
+			}
+			require.Empty(t, differences(want, series(r.set, r.set.Clock())), name)
+		}
+	}
 }

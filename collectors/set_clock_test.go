@@ -11,7 +11,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
-	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
 func rawSectionsOf(s *Set) (list []RawSection) {
@@ -99,44 +98,6 @@ func TestEarlyStepsDoNotChangeTheStateAfterTheNextMessage(t *testing.T) {
 			if isDoubted := replayed.Clock() < stored; !isDoubted { // A doubted message leaves each clock where it was.
 				require.Equal(t, rawSectionsOf(replayed), rawSectionsOf(live), "seed %d, message %d", seed, i)
 			}
-		}
-	}
-}
-
-// Expired cases are removed a few at each step, so the table lags by an amount that depends on the steps.
-func TestCasesExpireOnTimeHoweverManyStepsTheClockTakes(t *testing.T) {
-	const cases, closed, week = 100, 1, 7 * oneDay
-	for _, test := range []struct {
-		accepted float64
-		want     float64
-	}{{closed + week - 1, cases}, {closed + week, 0}} {
-		var events []string
-		send := func(seconds float64, kind string) {
-			for chat := range cases { // The order changes, so that the last cases to be removed are read first.
-				if kind == "handover.accepted" {
-					chat = cases - 1 - chat
-				}
-				events = append(events, inChat(fmt.Sprint(chat), ev(seconds, kind, "")))
-			}
-		}
-		send(0, "handover.requested")
-		send(closed, "chat.ended")
-		send(test.accepted, "handover.accepted")
-		events = append(events, ev(test.accepted+oneDay, "custom", `"event":"the acceptances have timed out"`))
-		want := applyAndCompare(t, nil, events...)
-		require.Equal(t, test.want, total(want, "bot_handover_late_total"))
-
-		for name, prepare := range map[string]func(s *Set, next int64){
-			"no minutes":  func(s *Set, _ int64) { s.SkipMinutes() },
-			"early steps": func(s *Set, next int64) { s.AdvanceTo(next - 1) },
-		} {
-			r := newReplayer(Defaults())
-			r.apply([]byte(events[0]))
-			for _, line := range events[1:] {
-				prepare(r.set, reference.StoredTime([]byte(line), time.Time{}).UnixNano())
-				r.apply([]byte(line))
-			}
-			require.Empty(t, differences(want, series(r.set, r.set.Clock())), name)
 		}
 	}
 }
