@@ -106,7 +106,7 @@ func (c *checker) checkForeign(where position, m *stream.Message) {
 			}
 		}
 		isRepeated := slices.ContainsFunc(findings, isIDHint)
-		if e.Kind == event.HandoverRequested { // The recipes give it a constant ID.
+		if e.Kind == event.HandoverRequested { // A mapping may give it a constant ID, so that a repeated status counts once.
 			findings = slices.DeleteFunc(findings, isIDHint)
 		}
 		excluded := c.filter.excluded
