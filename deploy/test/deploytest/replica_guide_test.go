@@ -169,7 +169,8 @@ systemctl reload prometheus`)
 		first.Until("Prometheus scrapes both", func() bool { return first.query(`count(bot_exporter_ready{job="bot-exporter"} == 1)`) == 2 })
 	}
 	merges()
-	assert.Equal(t, 2, strings.Count(first.paste(verify), "=> 1 @"), "both replicas must be ready")
+	// A scrape can exceed its timeout of a second on a busy machine, and its series are then missing until the next scrape.
+	first.Until("the guide's query shows two ready replicas", func() bool { return strings.Count(first.paste(verify), "=> 1 @") == 2 })
 	// counted checks that the recording rules count every user and message once.
 	const alone = `bot_messages_total{sender="user",instance="127.0.0.1:9850"}`
 	counted := func(when string) {
