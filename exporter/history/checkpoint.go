@@ -16,7 +16,10 @@ const SectionName = "history"
 // RecountVersion is the first version of the section that has the whole Recount, and not only its MissedUntil.
 const RecountVersion = 2
 
-const sectionVersion = RecountVersion
+// timeoutsVersion is the first version that has Recount.TimeoutsChanged.
+const timeoutsVersion = 3
+
+const sectionVersion = timeoutsVersion
 
 // Section takes a snapshot of the Recorder for a checkpoint of its Set.
 func (r *Recorder) Section() codec.Section {
@@ -53,6 +56,7 @@ func (s *saved) write(w *codec.Writer) {
 	w.Int(s.recount.InputChanged)
 	w.Int(s.recount.OtherMappingUntil)
 	w.Bool(s.recount.WasConfirmed)
+	w.Int(s.recount.TimeoutsChanged)
 }
 
 func readSection(section collectors.RawSection) (*saved, error) {
@@ -77,6 +81,9 @@ func readSection(section collectors.RawSection) (*saved, error) {
 		s.recount.InputChanged = r.Int()
 		s.recount.OtherMappingUntil = r.Int()
 		s.recount.WasConfirmed = r.Bool()
+	}
+	if section.Version >= timeoutsVersion {
+		s.recount.TimeoutsChanged = r.Int()
 	}
 	if s.hasOpenDay && len(s.files) == 0 {
 		r.Fail()

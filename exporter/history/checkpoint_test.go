@@ -25,7 +25,7 @@ func TestCheckpointKeepsWhatTheHistoryLacks(t *testing.T) {
 	assert.Equal(t, []Range{{afterHours(0), afterHours(15)}, {afterHours(15), afterHours(24)}}, rangesOf(files))
 	assert.Equal(t, afterHours(0), recount.MissedUntil)
 	assert.Zero(t, decoded(t, files[0]).UsersSince, "the set is older than the recorder")
-	c.Recount.Finish(c.set.Clock(), &c.cfg.Session)
+	c.Recount.Finish(Finished{At: c.set.Clock(), Settings: &c.cfg.Session})
 	assert.Zero(t, c.Recount.MissedUntil)
 }
 
@@ -34,7 +34,7 @@ func TestInvalidSectionIsRefused(t *testing.T) {
 		return raw(codec.Section{Version: sectionVersion, Write: s.write})
 	}
 	newer := section(saved{})
-	newer.Version = 3
+	newer.Version = 4
 	for name, s := range map[string]collectors.RawSection{
 		"newer version": newer,
 		"empty":         {Version: 1},
@@ -46,7 +46,7 @@ func TestInvalidSectionIsRefused(t *testing.T) {
 		require.ErrorContains(t, err, "section history", name)
 	}
 	_, _, err := FilesIn(newer)
-	require.EqualError(t, err, "section history has version 3, which this version of bot-exporter cannot read")
+	require.EqualError(t, err, "section history has version 4, which this version of bot-exporter cannot read")
 }
 
 func TestSectionOfAnEarlierReleaseMakesARecountDue(t *testing.T) {
@@ -54,8 +54,9 @@ func TestSectionOfAnEarlierReleaseMakesARecountDue(t *testing.T) {
 	c.send(start)
 	c.send(start.Add(time.Hour))
 	current := raw(c.Section())
-	const newFields = 6 // each has one byte here
+	const newFields = 7 // each has one byte here
 	first := collectors.RawSection{Name: SectionName, Version: 1, Data: current.Data[:len(current.Data)-newFields]}
+	second := collectors.RawSection{Name: SectionName, Version: 2, Data: current.Data[:len(current.Data)-1]}
 	otherRules := collectors.RawSection{Name: SectionName, Version: current.Version, Data: slices.Clone(current.Data)}
 	otherRules.Data[len(first.Data)]--
 	due := Recount{Changed: afterHours(1), Due: afterHours(1)}
@@ -63,7 +64,7 @@ func TestSectionOfAnEarlierReleaseMakesARecountDue(t *testing.T) {
 	for name, s := range map[string]struct {
 		collectors.RawSection
 		want Recount
-	}{"same rules": {current, Recount{}}, "version 1": {first, due}, "other rules": {otherRules, due}} {
+	}{"same rules": {current, Recount{}}, "version 1": {first, due}, "version 2": {second, Recount{}}, "other rules": {otherRules, due}} {
 		r, err := Restore(s.RawSection, c.set, time.UTC)
 		require.NoError(t, err, name)
 		assert.Equal(t, s.want, r.Recount, name)
@@ -75,11 +76,24 @@ func TestRecountSurvivesARestartAndIsRepeatedOnce(t *testing.T) {
 	c := newCounter(collectors.Defaults())
 	c.send(start)
 	want := Recount{Changed: afterHours(0), Due: 2, InputChanged: 3, OtherMappingUntil: 4, MissedUntil: 5, WasConfirmed: true}
+	want.TimeoutsChanged = 6
 	c.Recount = want
 	c.restart(t)
 	require.Equal(t, want, c.Recount)
-	c.Recount.Finish(afterHours(1), &c.cfg.Session)
+	c.Recount.Finish(Finished{At: afterHours(1), Settings: &c.cfg.Session})
 	require.Equal(t, afterHours(73), c.Recount.Due, "an hour after the timeout of email")
-	c.Recount.Finish(afterHours(73), &c.cfg.Session)
+	c.Recount.Finish(Finished{At: afterHours(73), Settings: &c.cfg.Session})
 	require.Zero(t, c.Recount.Due)
+}
+
+func TestRecountIsRepeatedNoLongerThanTheHelpDeskKeepsConversations(t *testing.T) {
+	settings := collectors.Defaults().Session
+	var r Recount
+	r.rulesChanged(afterHours(0))
+	var times []int64
+	for r.Due != 0 {
+		times = append(times, r.Due)
+		r.Finish(Finished{At: r.Due, Settings: &settings, LacksConversations: true})
+	}
+	require.Equal(t, []int64{afterHours(0), afterHours(73), afterHours(146), afterHours(219), afterHours(292)}, times)
 }

@@ -46,6 +46,7 @@ const (
 	lacksChats    Reason = "some chats or ratings depend on earlier messages that could not be recounted"
 	otherUsers    Reason = "only the numbers of users were kept, because earlier visits could not be recounted"
 	otherZone     Reason = "the time zone has changed since"
+	otherTimeouts Reason = "a timeout has changed since, so some chats would count twice or not at all"
 	otherLabels   Reason = "some label values no longer fit into the limits"
 )
 
@@ -78,7 +79,7 @@ func (c *Correction) Plan(all []File) Plan {
 	stored := slices.DeleteFunc(Select(all), func(f File) bool { return f.From >= c.To })
 	comparison := c.compare(stored)
 	var plan Plan
-	var added []File
+	var added, corrected []File
 	var refused, partlyKept []doubt
 	for _, f := range c.Days {
 		if f.From < c.Recount.MissedUntil {
@@ -93,11 +94,19 @@ func (c *Correction) Plan(all []File) Plan {
 			}
 			continue
 		}
-		added = append(added, day)
-		plan.Replaced++
+		corrected = append(corrected, day)
 		if comparison.lacksVisits(f.Range) && comparison.hasOtherUsers(f.Range) {
 			partlyKept = append(partlyKept, doubt{f.Range, otherUsers})
 		}
+	}
+	unsafeUntil := c.unsafeBordersUntil(stored, slices.Concat(added, corrected))
+	for _, f := range corrected {
+		if f.From < unsafeUntil {
+			refused = append(refused, doubt{f.Range, otherTimeouts})
+			continue
+		}
+		added = append(added, f)
+		plan.Replaced++
 	}
 	for _, f := range stored {
 		if !Covers(added, f.Range) {
@@ -111,6 +120,20 @@ func (c *Correction) Plan(all []File) Plan {
 	}
 	plan.Change = mergeOneByOne(all, added)
 	return plan
+}
+
+// unsafeBordersUntil returns the time before which no day may be replaced, or 0. With another timeout, a chat closes on another day, so
+// the days up to that change can only be replaced all together. A user who requests a recount wants the new timeout anyway.
+func (c *Correction) unsafeBordersUntil(stored, corrected []File) int64 {
+	if c.Recount.TimeoutsChanged == 0 || c.IsRequested {
+		return 0
+	}
+	allClosed := c.Recount.TimeoutsChanged + int64(c.Settings.LongestTimeout())
+	isKept := func(f File) bool { return f.From < allClosed && !Covers(corrected, f.Range) }
+	if slices.ContainsFunc(stored, isKept) {
+		return allClosed
+	}
+	return 0
 }
 
 // reasonFor says why a stored file stays, given the days of the replay that were refused.

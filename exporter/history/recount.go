@@ -15,6 +15,7 @@ type Recount struct {
 	// InputChanged is the last change of the mapping or of the settings that select events. An automatic recount starts there,
 	// because only the user knows whether they suit the earlier messages.
 	InputChanged      int64
+	TimeoutsChanged   int64 // the last change of a timeout in use, as long as earlier days have the old timeout
 	OtherMappingUntil int64 // the history has days up to here that were counted with another mapping
 	MissedUntil       int64 // the messages up to here were counted without a Recorder, as releases up to 0.5.0 do
 
@@ -27,21 +28,39 @@ func (r *Recount) rulesChanged(at int64) {
 	r.Due = at
 }
 
-// Finish notes that the messages up to the given time have been counted again. The chats that were open at the change close
-// with a mix of old and new rules, so the recount is due once more when they have closed.
-func (r *Recount) Finish(at int64, settings *session.Config) {
+// Finished describes a recount that has ended.
+type Finished struct {
+	At        int64 // the messages up to here have been counted again
+	KeptUntil int64 // see Plan
+	Settings  *session.Config
+	// LacksConversations says that the exporter does not know all conversations that the help desk has according to the replay.
+	LacksConversations bool
+}
+
+// Finish notes the end of a recount. The chats that were open at the change close with a mix of old and new rules, so the recount is
+// due once more when they have closed. The help desk can continue the conversations from before the change for another week.
+func (r *Recount) Finish(f Finished) {
 	r.MissedUntil = 0
-	r.Due = r.Changed + int64(settings.LongestTimeout()+time.Hour)
-	if r.Due <= at {
+	if f.KeptUntil < r.TimeoutsChanged {
+		r.TimeoutsChanged = 0
+	}
+	timeout := f.Settings.LongestTimeout()
+	miscountedUntil := r.Changed
+	if f.LacksConversations && f.At < r.Changed+int64(timeout+session.CaseWindow) {
+		miscountedUntil = f.At
+	}
+	r.Due = miscountedUntil + int64(timeout+time.Hour)
+	if r.Due <= f.At {
 		r.Due = 0
 	}
 }
 
-// Confirm notes that the user has declared the mapping right for all messages, and that the recount has kept some days up to the
-// given time.
+// Confirm notes that the user has declared the mapping and the settings right for all messages, and that the recount has kept
+// some days up to the given time.
 func (r *Recount) Confirm(keptUntil int64) {
 	r.WasConfirmed = true
 	r.InputChanged = 0
+	r.TimeoutsChanged = 0
 	r.OtherMappingUntil = min(r.OtherMappingUntil, keptUntil)
 }
 

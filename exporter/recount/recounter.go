@@ -1,7 +1,7 @@
 // Package recount corrects the report history and the usual values of a running exporter. It counts the messages that the stream
 // still has in a second Set, with the current rules and mapping. No counter changes, and no user or chat is copied from that Set.
 //
-// A recount runs on request, after an upgrade that changes the counting rules, and once more when the chats that were open have
+// A recount runs on request, after an upgrade that changes the counting rules, and again when the chats that were open have
 // closed. It changes nothing before its last step, and can be repeated after a failure or a crash at any point.
 package recount
 
