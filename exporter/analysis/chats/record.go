@@ -20,6 +20,8 @@ type Record struct {
 	Start, Last int64
 	// StartedAt and RequestedAt are the stream times at which the user started the chat and of its first handover, or else 0.
 	StartedAt, RequestedAt int64
+	// LastBeforeAgent is the value that Last had when a human agent first acted in the started chat, or else 0.
+	LastBeforeAgent int64
 	// End is the outcome of the chat. Unless Ended is set, it is the outcome that the chat gets if nothing more happens.
 	End   session.Chat
 	Ended bool

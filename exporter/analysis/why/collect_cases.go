@@ -186,26 +186,23 @@ func (c *Cases) add(record *chats.Record, until time.Time) {
 		if denominator.In(record) <= 0 {
 			continue
 		}
-		in := judgedCase{at: record.Last, amount: float32(numerator.In(record)), counter: numerator.ID, ending: endingOf(record)}
-		if q.Traffic {
-			in.at = record.Start
-		} else if q.finalAt != nil {
-			in.at = q.finalAt(record)
-		}
+		in := judgedCase{at: q.timeOf(record), amount: float32(numerator.In(record)), counter: numerator.ID, ending: endingOf(record)}
 		add(in, c.factorsOf(record, &chats.Case{Turn: record.Turn}))
 	}
 }
 
-// asOf returns a record as it stood at its last pause before until, or nil if it had no such pause. It also notes the chat for ActiveAfter.
+// asOf returns a record as it stood at its last pause before until, or nil if it had no such pause. A chat that had passed to the help
+// desk by then needs no pause. asOf also notes the chat for ActiveAfter.
 func (c *Cases) asOf(record *chats.Record, until time.Time, segment uint32) *chats.Record {
 	state := record
-	if !until.IsZero() {
+	isWithDesk := c.question.ignoresHelpDesk(record) && max(record.RequestedAt, record.LastBeforeAgent) <= until.UnixNano()
+	if !until.IsZero() && !isWithDesk {
 		state = c.AsOf(record, until.UnixNano(), math.MaxInt64)
 	}
 	isInPeriod := until.IsZero() || record.Start <= until.UnixNano()
 	isRelevant := record.End.Requested || !c.question.ServiceDesk
 	if record.IsChat() && isInPeriod && isRelevant && c.Selects(segment) {
-		c.lastActive = append(c.lastActive, cmp.Or(state, record).Last)
+		c.lastActive = append(c.lastActive, c.question.timeOf(cmp.Or(state, record)))
 	}
 	return state
 }

@@ -108,3 +108,41 @@ func TestSpanIsCoveredOnlyIfItsEventsWereRead(t *testing.T) {
 		require.Equal(t, want, c.covers(timetext.TimeRange{From: hour(span[0]), To: hour(span[1])}), "hours %v", span)
 	}
 }
+
+// Otherwise, a sample would lose the chats whose wait begins before a period, and add the chats whose wait outlasts it.
+func TestChatCountsAtItsLastActivityBeforeAHumanAgentJoins(t *testing.T) {
+	const story = `
+		08:00:00 shop web a message.user "user":"ada"
+		08:01:00 shop web a handover.requested
+		08:09:00 shop web a message.user "user":"ada"
+		08:15:00 shop web a handover.accepted
+		10:00:00 shop web a message.operator
+		10:01:00 shop web a csat.offered
+		13:00:00 shop web b message.bot`
+	for _, test := range []struct {
+		question, until, want string
+	}{
+		{"Containment rate", "", "08:09:00"},
+		{"Containment rate", "08:10:00", "08:09:00"},
+		{"Containment rate", "08:05:00", ""},
+		{"Missed handover rate", "", "08:15:00"},
+		{"Survey response rate", "", "10:01:00"},
+	} {
+		t.Run(test.question+" until "+test.until, func(t *testing.T) {
+			question, err := Lookup(test.question)
+			require.NoError(t, err)
+			c, set := New(question, collectors.Defaults())
+			if test.until != "" {
+				c.Until, err = time.Parse(time.DateTime, scenario.Start.Format(time.DateOnly)+" "+test.until)
+				require.NoError(t, err)
+			}
+			scenario.Apply(t, set, strings.TrimSpace(story))
+			c.AssumeQuietUntil(scenario.Start.AddDate(0, 0, 1))
+			var times []string
+			for _, in := range c.judgedCases(math.MaxInt64) {
+				times = append(times, time.Unix(0, in.at).UTC().Format(time.TimeOnly))
+			}
+			require.Equal(t, test.want, strings.Join(times, " "))
+		})
+	}
+}

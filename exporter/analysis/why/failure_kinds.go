@@ -85,6 +85,25 @@ func (q *Question) judgesChats() bool {
 	return q.perChat || q.measure.PerChat.Denominator.OfEvent == nil
 }
 
+// timeOf returns the time at which a whole chat counts.
+func (q *Question) timeOf(chat *chats.Record) int64 {
+	switch {
+	case q.Traffic:
+		return chat.Start
+	case q.finalAt != nil:
+		return q.finalAt(chat)
+	case q.ignoresHelpDesk(chat):
+		return chat.LastBeforeAgent
+	}
+	return chat.Last
+}
+
+// ignoresHelpDesk reports whether a human agent has joined a chat, and the rest of it does not matter to the question. The help desk can
+// take hours, so the last activity of such a chat says little about when the failure happened, and a sample would cut the chat in two.
+func (q *Question) ignoresHelpDesk(chat *chats.Record) bool {
+	return chat.LastBeforeAgent != 0 && !q.ratings && !q.ServiceDesk
+}
+
 // about returns the question for one item of its measure.
 func (q *Question) about(item string) *Question {
 	narrowed := *q

@@ -11,7 +11,6 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/analysistest"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
@@ -49,22 +48,13 @@ func TestPartialReadFindsTheSameCasesInItsPeriods(t *testing.T) {
 			whole, wholeSet := New(q, in.Config.KPIs)
 			whole.Periods = read.coverage.Periods
 			whole.Until = c.span.To
-			cutWaits := 0 // Without its request, the rest of such a chat belongs to the help desk alone.
-			whole.OnFact = func(f *session.Fact) {
-				isCut := func(r timetext.TimeRange) bool { return f.At-f.Wait < r.From.UnixNano() && r.From.UnixNano() <= f.At }
-				if f.Accepted && slices.ContainsFunc(read.coverage.Ranges, isCut) {
-					cutWaits++
-				}
-			}
 			_, err = in.Read(t.Context(), wholeSet, input.ReadOptions{Extent: read.coverage.Extent, UntilNow: true})
 			require.NoError(t, err)
 			from := read.coverage.Periods[len(read.coverage.Periods)-1].From
 			got, want := read.cases.Explain(from, analysistest.SimulatedEnd), whole.Explain(from, analysistest.SimulatedEnd)
 			require.Positive(t, want.Before.Bad)
 			require.Equal(t, want.Now, got.Now)
-			require.Equal(t, want.Before.Bad, got.Before.Bad)
-			require.LessOrEqual(t, got.Before.All, want.Before.All)
-			require.GreaterOrEqual(t, got.Before.All, want.Before.All-cutWaits)
+			require.Equal(t, want.Before, got.Before)
 		})
 	}
 }
