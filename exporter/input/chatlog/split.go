@@ -2,9 +2,13 @@ package chatlog
 
 import (
 	"slices"
+	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
+
+// thanksWindow is how long after a human agent's message the collectors take a single user message for a "thanks".
+const thanksWindow = 30 * time.Minute
 
 // splitChats divides the messages of one chat ID into the chats that the collectors will count. It also places the handover requests,
 // because a request extends the timeout of its chat.
@@ -62,9 +66,12 @@ func (s *splitter) firstChat(messages []entry) (chat []entry, lastActivity int64
 type progress struct {
 	session.Timeouts
 	lastActivity, lastMessage int64
+	thanksUntil               int64 // see thanksWindow
+	questions                 int   // the user's messages that no human agent has answered
 
+	hasStarted      bool // the bot has answered more than a "thanks"
 	isQueued        bool // see splitter
-	isLateAnswer    bool // a human agent has taken up the request of an earlier chat, and the bot has not replied since
+	isLateAnswer    bool // a human agent has taken up the request of an earlier chat, and the chat has not started since
 	hasRequest      bool
 	isWaiting       bool // for a human agent
 	expectsOperator bool // see awaitsOperator
@@ -84,18 +91,31 @@ func (c *progress) add(m *entry) {
 	if isUserAction || !c.UserSession {
 		c.lastActivity = m.at
 	}
-	switch {
-	case m.role == roleOperator && c.isQueued:
-		c.isLateAnswer = true
-		c.isQueued = false
-	case m.role == roleBot && c.needsAnswer:
-		c.isLateAnswer = false
-	}
+	c.followLateAnswer(m)
 	c.lastMessage = m.at
 	c.needsAnswer = m.role == roleUser
 	c.hasRequest = c.hasRequest || m.is(precedesRequest)
 	c.isWaiting = waitsAfter(m, c.isWaiting)
 	c.expectsOperator = c.expectsOperator || m.is(awaitsOperator)
+}
+
+// followLateAnswer updates isLateAnswer. The chat leaves the help desk when the bot answers more than a "thanks".
+func (c *progress) followLateAnswer(m *entry) {
+	switch {
+	case m.role == roleUser:
+		c.questions++
+	case m.role == roleOperator:
+		c.isLateAnswer = c.isLateAnswer || c.isQueued
+		c.isQueued = false
+		c.thanksUntil = m.at + int64(thanksWindow)
+		if c.needsAnswer {
+			c.questions = 0
+		}
+	case m.role == roleBot && c.needsAnswer && !c.hasStarted:
+		isThanks := c.questions == 1 && m.at < c.thanksUntil
+		c.hasStarted = !isThanks
+		c.isLateAnswer = c.isLateAnswer && isThanks
+	}
 }
 
 // operatorReplies reports whether a human agent replies to the current chat after its idle timeout, but within the operator timeout.

@@ -44,12 +44,15 @@ func countScript(t *testing.T, cfg collectors.Config, idColumn, script string) (
 			}
 		}
 	})
+	var rated uint32
 	for _, e := range eventsOf(t, mustRead(t, strings.NewReader(table), Options{Session: &cfg.Session})) {
 		set.Apply(e.Time, &e, nil)
 		switch e.Kind {
 		case event.HandoverRequested:
 			c.requests++
 		case event.CSATSubmitted:
+			require.NotEqual(t, rated, set.LastFact().Session, "want at most one score in each open chat of %s", script)
+			rated = set.LastFact().Session
 			if !set.LastFact().FirstCSAT { // A conversation with the help desk can outlast its chat.
 				c.scores = c.scores[:len(c.scores)-1]
 			}
@@ -112,6 +115,21 @@ func TestHandoversAndScoresCountForEachChatOfAnID(t *testing.T) {
 		{"results in a late row", "user@0 bot@1 system@90!=2 user@500 bot@501=5", counted{"escalated contained", 1, "25"}},
 		{"a score on a late message", "user@0 bot@1 bot@90=2 user@500 bot@501=5", counted{"contained contained", 0, "25"}},
 		{"results in opening rows", "system@0=5 user@0 bot@1 system@500!=2 user@500 bot@501", counted{"contained escalated", 1, "52"}},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			require.Equal(t, test.want, countScript(t, collectors.Defaults(), "chat_id", test.script))
+		})
+	}
+}
+
+func TestALateAnswerKeepsTheOperatorTimeoutUntilItsChatStarts(t *testing.T) {
+	const missed = "user@0! bot@1 agent@500 user@501 bot@502 "
+	for _, test := range []struct {
+		name, script string
+		want         counted
+	}{
+		{"the bot answers thanks", missed + "user@600=4 user@700=5 bot@701", counted{"escalated contained", 1, "5"}},
+		{"the bot answers a second message", missed + "user@503=4 bot@504 user@600=5 bot@601", counted{"escalated contained contained", 1, "45"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			require.Equal(t, test.want, countScript(t, collectors.Defaults(), "chat_id", test.script))
