@@ -114,7 +114,8 @@ func (c *chat) isHangUp(ev timedEvent) bool {
 
 // isPutThrough reports whether there was a takeover request or an acceptance, and no human agent has responded with a message.
 //
-// Decision: Without a takeover request, the human agent's last event must be handover.accepted.
+// Decision: Without a takeover request, the human agent's last event must be handover.accepted, and the bot must not have
+// resumed the chat since.
 //
 // Decision: A caller is no longer put through once the bot has answered a question that came after the request.
 func (c *chat) isPutThrough() bool {
@@ -145,9 +146,7 @@ func (f *model) count(ev timedEvent, key ChatKey, c *chat, seen *seenUser, p pai
 	case "handover.requested":
 		f.request(c, ev, seen, p)
 	case "handover.accepted":
-		if c != nil {
-			f.accept(c, ev)
-		}
+		f.accept(c, ev)
 	case "feedback.given":
 		f.rate(key, c, ev, p)
 	case "csat.offered":

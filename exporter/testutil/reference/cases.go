@@ -12,13 +12,13 @@ const (
 	shortWait    = time.Hour        // the longest late acceptance that counts as short
 )
 
-// deskCase is what the help desk still has to do with a chat ID. model.cases is ordered from oldest to newest.
+// deskCase is a conversation that stays with the help desk after its chat has closed. model.cases is ordered from oldest to newest.
 type deskCase struct {
 	key          ChatKey
 	renewed      time.Time // stream time
 	missed       *missedRequest
 	lastOperator time.Time // zero if no human agent has acted since the last miss
-	closed       bool
+	closed       bool      // chat.ended has followed that event, and the user and the agent have not resumed their conversation
 }
 
 // missedRequest is a takeover request that was still waiting when its chat closed.
@@ -60,7 +60,7 @@ func (f *model) expireCases() {
 
 func (c *chat) isInCase() bool { return !c.started && (c.openedInCase || len(c.operatorEvents) > 0) }
 
-// isQueued reports whether the user still waits for the missed request of the chat's case.
+// isQueued reports whether the user is still waiting for the missed request of the chat's case.
 func (f *model) isQueued(c *chat, ev timedEvent) bool {
 	k := f.caseOf(c.key)
 	return k != nil && k.missed != nil && k.missed.leftAt.IsZero() && ev.at.Sub(k.missed.at) <= longestQueue
@@ -77,7 +77,7 @@ func (f *model) isCaseClosed(c *chat) bool {
 	return k != nil && k.closed
 }
 
-// leaveCase is called when a chat starts.
+// leaveCase separates a chat that has just started from the earlier events of human agents, and from its case.
 func (f *model) leaveCase(c *chat, ev timedEvent) {
 	if len(c.operatorEvents) > 0 && c.operatorEvents[0].at.Before(c.first) {
 		f.countLateAcceptanceUnlessLeft(c)
@@ -91,7 +91,7 @@ func (f *model) leaveCase(c *chat, ev timedEvent) {
 	}
 }
 
-// updateCase is called when a chat closes. end is the chat.ended event, or nil.
+// updateCase records a chat that is closing in its case, which it creates if necessary. end is the chat.ended event, or nil.
 func (f *model) updateCase(c *chat, end *timedEvent) {
 	k := f.caseOf(c.key)
 	if c.waits || len(c.operatorEvents) > 0 {
@@ -120,7 +120,7 @@ func (f *model) updateCase(c *chat, end *timedEvent) {
 	}
 }
 
-// acceptMissedRequest is called for each event of a human agent.
+// acceptMissedRequest applies an event of a human agent to the missed request of the chat's case, if there is one.
 //
 // Decision: The first such event renews the case, and makes the missed request the chat's first takeover request.
 func (f *model) acceptMissedRequest(c *chat, ev timedEvent) {
@@ -152,7 +152,7 @@ func (f *model) acceptedRequest(c *chat) *missedRequest {
 	return nil
 }
 
-// settleLateAcceptance is called when a chat closes. end is the chat.ended event, or nil.
+// settleLateAcceptance counts or drops the pending acceptance of a chat that is closing. end is the chat.ended event, or nil.
 //
 // Decision: If the acceptance does not count, a later chat can accept the request again.
 func (f *model) settleLateAcceptance(c *chat, end *timedEvent) {
@@ -171,7 +171,12 @@ func (f *model) settleLateAcceptance(c *chat, end *timedEvent) {
 func (r *missedRequest) isShort() bool { return r.acceptedAt.Sub(r.at) <= shortWait }
 
 func (f *model) countLateAcceptanceUnlessLeft(c *chat) {
-	if r := f.acceptedRequest(c); r != nil && (r.leftAt.IsZero() || !r.leftAt.Before(r.acceptedAt)) {
+	request := f.acceptedRequest(c)
+	if request == nil {
+		return
+	}
+	hadLeft := !request.leftAt.IsZero() && request.leftAt.Before(request.acceptedAt)
+	if !hadLeft {
 		f.countLateAcceptance(c)
 	}
 }

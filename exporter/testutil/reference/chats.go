@@ -41,7 +41,7 @@ type chat struct {
 	unanswered     []time.Time         // times of the unanswered user messages
 	lastAction     time.Time           // the user's last action other than a request
 	lastQuestion   time.Time           // the latest message that counted as a question
-	isOldThanks    bool                // the first unanswered message is a postscript, and the next started the chat over a minute later
+	isOldThanks    bool                // the first unanswered message started no chat, and another came over a minute later
 	isTypedRating  bool                // the only unanswered message is a CSAT rating
 	lastMessage    map[string]*message // latest message by sender
 	lastAnswer     *answer             // the bot's last message that is not proactive
@@ -52,8 +52,8 @@ type chat struct {
 
 	asked                bool // whether a handover to a human agent was requested, as a live takeover or as a ticket
 	handedOver           bool // the chat has been counted as a chat with a handover
-	clickedSinceOperator bool
-	askedWithTopic       bool // the handover has been counted under a topic
+	clickedSinceOperator bool // no human agent has acted in the started chat since the user's last click
+	topicCounted         bool // the handover has been counted under a topic
 	askedForTakeover     bool
 	askedUnknown         bool // a user who is not yet identified asked for a human agent
 	operatorReplied      bool // a human agent replied to the first takeover request

@@ -18,7 +18,7 @@ type ratedMessage struct {
 	touched time.Time // stream time when it was last sent or rated
 }
 
-// csatRating is the remembered CSAT rating of a chat. model.csat is ordered from oldest to newest.
+// csatRating is the remembered survey of a chat, and its rating. model.csat is ordered from oldest to newest.
 type csatRating struct {
 	key     ChatKey
 	score   int // 0 if the user has not answered

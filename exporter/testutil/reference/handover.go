@@ -72,10 +72,10 @@ const topicHandovers = "bot_topic_handovers_total"
 
 // countTopicHandover counts a chat once, as soon as it has both a handover and a topic.
 func (f *model) countTopicHandover(c *chat, p pair) {
-	if !c.handedOver || c.topic == "" || c.askedWithTopic {
+	if !c.handedOver || c.topic == "" || c.topicCounted {
 		return
 	}
-	c.askedWithTopic = true
+	c.topicCounted = true
 	topic := f.limitPerPair(topicHandovers, p, "topic", c.topic, f.opt.MaxTopics)
 	f.series.add(topicHandovers, p.labels(labels{"topic": topic}), 1)
 }
@@ -134,12 +134,13 @@ func (f *model) requestTakeover(c *chat, ev timedEvent) {
 	if !events[0].at.Before(ev.at) {
 		f.takeOver(c, ev.at, events[0].at)
 	}
-	switch i := slices.IndexFunc(events, func(o operatorEvent) bool { return o.message }); {
-	case i < 0:
-	case events[i].at.Before(ev.at): // the user has not waited for a response
+	firstMessage := slices.IndexFunc(events, func(o operatorEvent) bool { return o.message })
+	switch {
+	case firstMessage < 0:
+	case events[firstMessage].at.Before(ev.at): // the user has not waited for a response
 		c.operatorReplied = true
 	default:
-		f.replied(c, events[i].at)
+		f.replied(c, events[firstMessage].at)
 	}
 }
 

@@ -36,7 +36,7 @@ func (f *model) holdsOnlyThanks(c *chat, ev timedEvent, messages int) bool {
 // isReaction reports whether the next event follows a user message or click that nobody has answered.
 func (c *chat) isReaction() bool { return c.reply.ended }
 
-// startIfDue is called for each event of a chat that has not started, before the event is applied.
+// startIfDue starts a chat if the event, which has not been applied yet, does so. Until then, a user action moves the chat's start.
 //
 // Decision: A further part of a message starts no chat.
 func (f *model) startIfDue(c *chat, ev timedEvent) {
@@ -62,7 +62,8 @@ func (f *model) starts(c *chat, ev timedEvent) bool {
 	case "chat.started":
 		return true
 	case "handover.requested":
-		return !c.isOperatorPresent(ev) || f.isPostscript(ev, c.key) && f.isCaseClosed(c)
+		reopensCase := f.isPostscript(ev, c.key) && f.isCaseClosed(c)
+		return reopensCase || !c.isOperatorPresent(ev)
 	case "element.clicked":
 		return !f.isPostscript(ev, c.key) && !f.isForDesk(c, ev)
 	case "message.user":
