@@ -21,13 +21,15 @@ type Options struct {
 	Tolerances   Tolerances
 }
 
-// readAndJudge is JudgeRelease for the events that part selects.
-func readAndJudge(ctx context.Context, in *input.Events, o Options, part input.ReadOptions) (*Result, input.ReadResult, error) {
+// readAndJudge is JudgeRelease for the events that part selects. If isNeeded is not nil, it selects the ended chats to keep.
+func readAndJudge(ctx context.Context, in *input.Events, o Options, part input.ReadOptions,
+	isNeeded func(*chats.Record) bool) (*Result, input.ReadResult, error) {
 	collector, set := NewCollector(in.Config.KPIs, o.Old, o.New)
 	set.FactsOnly()
 	collector.Bot = o.Bot
 	collector.Channel = o.Channel
 	collector.Segment = o.Segment
+	collector.IsNeeded = isNeeded
 	part.Scope = in.ScopeOfChats(timetext.TimeRange{To: o.To}, 0) // the chats before the release are the baseline
 	part.UntilNow = true
 	read, err := in.Read(ctx, set, part)
@@ -70,6 +72,9 @@ func readAndJudge(ctx context.Context, in *input.Events, o Options, part input.R
 	}
 	if err != nil {
 		return nil, read, err
+	}
+	if len(part.Ranges) > 0 && o.New == "" { // Both sides of a canary have the same history.
+		r.hasFollowUps = collector.hasFollowUps(timetext.TimeRange{From: r.Since, To: end}, r.New)
 	}
 	if r.Since.After(stored.To) {
 		fmt.Fprintf(in.Std.Err, "There are no events after the release. The available events are %s.\n", stored)

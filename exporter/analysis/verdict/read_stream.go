@@ -31,11 +31,14 @@ func JudgeRelease(ctx context.Context, in *input.Events, o Options) (*Result, in
 	if err != nil {
 		return nil, input.ReadResult{}, err
 	}
-	r, read, err := readAndJudge(ctx, in, o, part)
+	r, read, err := readAndJudge(ctx, in, o, part, nil)
+	if err == nil && found && r.hasFollowUps {
+		return judgeWithCases(ctx, in, o, part)
+	}
 	// A bot with little traffic may have all of its earlier chats outside the ranges, so that it seems
 	// to have no history. An error is therefore confirmed with the whole stream.
 	if err != nil && found && !errors.Is(err, ErrNoChats) && ctx.Err() == nil {
-		return readAndJudge(ctx, in, o, input.ReadOptions{Extent: part.Extent})
+		return readAndJudge(ctx, in, o, input.ReadOptions{Extent: part.Extent}, nil)
 	}
 	return r, read, err
 }

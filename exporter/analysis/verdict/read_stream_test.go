@@ -1,7 +1,9 @@
 package verdict
 
 import (
+	"fmt"
 	"math"
+	"strings"
 	"testing"
 	"time"
 
@@ -68,4 +70,31 @@ func TestVerdictFindsTheHistoryOfABotThatWasQuietInTheComparedHours(t *testing.T
 	r, _, err := JudgeRelease(t.Context(), analysistest.StreamInput(nats, 1000), Options{Bot: "rare", From: analysistest.SimulatedEnd.Add(-time.Hour)})
 	require.NoError(t, err)
 	require.Equal(t, TooFewChats, r.Verdict)
+}
+
+// Only the release has a day of history, so the same replies would be abandoned chats in the baseline alone.
+func TestRepliesToTheHelpDeskAreNoChatsInPartsOfALargeStream(t *testing.T) {
+	var events strings.Builder
+	for day := 1; day <= 4; day++ {
+		sender := func(chat string, i int) string { return fmt.Sprint("/b shop web ", chat, day, "-", i) }
+		for i := range 10 {
+			events.WriteString(analysistest.EventLine(analysistest.December(day, 3, i), sender("case", i), "message.operator", ""))
+		}
+		for i := range 60 {
+			at := analysistest.December(day, 10, i)
+			events.WriteString(analysistest.TurnLines(at, sender("chat", i), "", ""))
+			if i < 10 {
+				events.WriteString(analysistest.EventLine(at.Add(30*time.Second), sender("case", i), "message.user", ""))
+			}
+		}
+		events.WriteString(analysistest.TurnLines(analysistest.December(day, 14, 0), sender("later", 0), "", ""))
+	}
+	nats := analysistest.Serve(t, events.String())
+	o := Options{From: analysistest.December(4, 10, 0), To: analysistest.December(4, 11, 0)}
+	want, _, err := JudgeRelease(t.Context(), analysistest.StreamInput(nats, math.MaxUint64), o)
+	require.NoError(t, err)
+	require.Equal(t, []int{180, 60}, []int{want.Old, want.New})
+	got, _, err := JudgeRelease(t.Context(), analysistest.StreamInput(nats, 100), o)
+	require.NoError(t, err)
+	require.Equal(t, []int{want.Old, want.New}, []int{got.Old, got.New})
 }

@@ -50,6 +50,8 @@ type Result struct {
 	// empty when comparing versions.
 	BaselineDays []int     `json:"baseline_days_earlier"`
 	Since        time.Time `json:"since"` // time of the release
+
+	hasFollowUps bool // see Collector.hasFollowUps
 }
 
 // Comparison is the outcome for a group of chats.
