@@ -12,6 +12,7 @@ import (
 // metrics that the given KPIs need, so the rows of all other KPIs must be ignored.
 func CurrentByBot(families []metric.Family, now time.Time, windows []time.Duration, kpis ...collectors.KPI) (*Sheet, error) {
 	needed := map[*metric.Def]bool{collectors.Fallbacks: true} // for pairsOf
+	kpis = slices.Concat(kpis, progressKPIs())
 	for i := range kpis {
 		read := kpis[i].Numerator.And(kpis[i].Denominator)
 		for _, signal := range kpis[i].Requires {

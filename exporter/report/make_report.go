@@ -93,7 +93,7 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 		return nil, err
 	}
 	if counts := b.result.Progress; counts != nil {
-		*b.progress = progress{b.query.Progress.Spans, counts.Values}
+		*b.progress = progress{b.query.Progress.Spans, counts.Values, b.timeouts}
 	}
 	p.perBot.result = b.result.Summary
 	if p.perBot.result != nil {

@@ -66,7 +66,7 @@ func (r *Report) moneySaved() Table {
 	if s := r.missingSignal(&collectors.Containment, Pair{}); s != nil {
 		return Table{Title: t.Title, Note: "Unknown, because " + r.chatLog().Explain(s)}
 	}
-	if r.awaitsOutcomes(Pair{}, r.Period.To) {
+	if r.awaitsOutcomes(Pair{}, r.Period.TimeRange) {
 		return Table{Title: t.Title, Note: "Unknown, because " + openChatsReason + "."}
 	}
 	_, missing := r.comparisonGap()

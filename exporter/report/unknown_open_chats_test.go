@@ -20,7 +20,7 @@ import (
 type slowBot struct {
 	channel   string
 	days      int
-	outage    string // what all chats of outageDay end with: "silence" or "handover"
+	outage    string // what all chats of outageDay end with: "silence" or "handover"; or "no agent" for all its handovers
 	outageDay int
 }
 
@@ -32,20 +32,25 @@ func (b slowBot) events() *Events {
 		for i := range chats {
 			at := logStart.AddDate(0, 0, day).Add(time.Duration(i) * 10 * time.Hour / time.Duration(chats))
 			ending := []string{"handover", "handover", "silence", "", "", "", "", "", "", ""}[random.IntN(10)]
-			if day == b.outageDay {
+			if day == b.outageDay && (b.outage != "no agent" || ending == "handover") {
 				ending = cmp.Or(b.outage, ending)
 			}
 			more := map[string][]event.Event{
 				"silence":  {{Kind: event.MessageUser}},
 				"handover": {takeoverRequest, {Kind: event.MessageOperator}, {Kind: event.ChatEnded}},
+				"no agent": {takeoverRequest},
 			}
 			l.exchange(at, "shop", strconv.Itoa(len(l)), more[ending]...)
 		}
 	}
-	end := time.Date(2026, 3, 2+b.days, 0, 0, 0, 0, time.UTC)
+	return l.on(b.channel, time.Date(2026, 3, 2+b.days, 0, 0, 0, 0, time.UTC))
+}
+
+// on returns a stream that has the log's events on a channel, and is complete up to the given time.
+func (l *chatLog) on(channel string, end time.Time) *Events {
 	return &Events{Config: collectors.Defaults(), Run: func(_ context.Context, set *collectors.Set) (time.Time, error) {
-		for _, e := range l {
-			e.Channel = b.channel
+		for _, e := range *l {
+			e.Channel = channel
 			set.Apply(e.Time, &e, nil)
 		}
 		set.AdvanceTo(end.UnixNano())
@@ -81,6 +86,83 @@ func TestReportSaysWhyTheOutcomesOfANewInstallationAreUnknown(t *testing.T) {
 func TestDeadBotOfANewInstallationShowsItsAbandonedChats(t *testing.T) {
 	events := slowBot{channel: "email", days: 2, outage: "silence"}.events()
 	requireValues(t, mustMake(t, events, Options{Period: daysOfLog(0, 1)}), map[string]string{"Containment rate": "0"})
+}
+
+// steadyBot describes a bot with even traffic. Of each ten chats, some are escalated, some are abandoned, and the others are contained.
+type steadyBot struct {
+	channel              string
+	interval             time.Duration // between two chats
+	escalated, abandoned int
+	deskEndsChats        bool
+}
+
+// after returns the events of the time since logStart.
+func (b steadyBot) after(elapsed time.Duration) *Events {
+	var l chatLog
+	for i := range int(elapsed / b.interval) {
+		var more []event.Event
+		switch {
+		case i%10 < b.escalated && b.deskEndsChats:
+			more = []event.Event{takeoverRequest, {Kind: event.MessageOperator}, {Kind: event.ChatEnded}}
+		case i%10 < b.escalated:
+			more = []event.Event{takeoverRequest, {Kind: event.MessageOperator}}
+		case i%10 < b.escalated+b.abandoned:
+			more = []event.Event{{Kind: event.MessageUser}}
+		}
+		l.exchange(logStart.Add(time.Duration(i)*b.interval), "shop", strconv.Itoa(i), more...)
+	}
+	return l.on(b.channel, logStart.Add(elapsed))
+}
+
+func TestContainmentOfANewBotIsUnknownOrAboutRight(t *testing.T) {
+	const day = 24 * time.Hour
+	for name, c := range map[string]struct {
+		steadyBot
+		knownAfter time.Duration
+	}{
+		"web":                       {steadyBot{"web", time.Minute, 2, 1, true}, 4 * time.Hour},
+		"web with many handovers":   {steadyBot{"web", time.Minute, 4, 1, true}, 5 * time.Hour},
+		"web without ends":          {steadyBot{"web", 3 * time.Minute, 2, 1, false}, 14 * time.Hour},
+		"messenger":                 {steadyBot{"whatsapp", 30 * time.Minute, 2, 1, true}, 7 * day},
+		"messenger without a desk":  {steadyBot{"whatsapp", 10 * time.Minute, 0, 1, true}, 3 * day},
+		"email":                     {steadyBot{"email", time.Hour, 2, 1, true}, 20 * day},
+		"dead on the web":           {steadyBot{"web", time.Minute, 0, 10, true}, time.Hour},
+		"dead on a messenger":       {steadyBot{"whatsapp", 10 * time.Minute, 0, 10, true}, 2 * day},
+		"dead on email":             {steadyBot{"email", 10 * time.Minute, 0, 10, true}, 2 * day},
+		"only handovers on the web": {steadyBot{"web", time.Minute, 10, 0, false}, 5 * time.Hour},
+		"only handovers on email":   {steadyBot{"email", time.Hour, 10, 0, false}, 4 * day},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, elapsed := range []time.Duration{c.knownAfter / 4, c.knownAfter / 2, c.knownAfter} {
+				events := c.after(elapsed)
+				r := mustMake(t, events, Options{Period: PeriodOf(logStart, logStart.Add(elapsed), time.UTC), RowsOnly: true})
+				set := collectors.New(events.Config)
+				now, err := events.Run(t.Context(), set)
+				require.NoError(t, err)
+				current, err := CurrentByBot(set.Families(), now, nil, collectors.Containment)
+				require.NoError(t, err)
+				for _, shown := range []*Report{r, {Sheet: *current}} {
+					rows := rowsOfKPI(shown.rowsByKPI(), collectors.Containment.Name)
+					if elapsed == c.knownAfter || isKnown(rows[0].Value) {
+						assert.InDelta(t, 1-float64(c.escalated+c.abandoned)/10, rows[0].Value, 0.05, "after %s", elapsed)
+					}
+				}
+			}
+		})
+	}
+}
+
+// The open chats grow every morning, and on messengers every Monday.
+func TestEstablishedBotHasOutcomesInShortPeriods(t *testing.T) {
+	for _, channel := range []string{"web", "whatsapp", "email"} {
+		h := historyOf(t, slowBot{channel: channel, days: 15}.events())
+		for _, p := range [][2]string{
+			{"2026-03-16", "2026-03-16"}, {"2026-03-16T00:00:00Z", "2026-03-16T11:00:00Z"}, {"2026-03-15T15:00:00Z", "2026-03-16T15:00:00Z"},
+		} {
+			r := mustMake(t, h, Options{Period: parsePeriod(t, p[0], p[1]), RowsOnly: true})
+			assert.False(t, rowsOfKPI(r.rowsByKPI(), collectors.Containment.Name)[0].unknown(), "%s %v", channel, p)
+		}
+	}
 }
 
 func TestCurrentOutcomesAreUnknownOnlyForTheChannelWhoseChatsAreOpen(t *testing.T) {

@@ -49,12 +49,13 @@ func TestStatusPageHasARowForEachBot(t *testing.T) {
 		{Kind: event.CSATSubmitted, Bot: "shop", Channel: "web", Chat: "c-1", User: "u-1", Score: 4},
 		{Kind: event.MessageUser, Bot: "shop", Channel: "voice", Chat: "c-2", User: "u-2"},
 		{Kind: event.HandoverRequested, Bot: "shop", Channel: "voice", Chat: "c-2", User: "u-2"},
+		{Kind: event.ChatEnded, Bot: "shop", Channel: "voice", Chat: "c-2", User: "u-2"},
 		{Kind: event.LLMCalled, Bot: "<b>&x=1", Channel: "web", Provider: "p", Model: "m"},
 		{Kind: event.MessageUser, Bot: "old", Channel: "web", Chat: "c-3", User: "u-3", HasTime: true, Time: 1e18},
 	})
 	require.Equal(t, []string{
 		"old|3 hours ago|1|1|–|–|–|Timestamps",
-		"shop|3 hours ago|2|2|100.0%|50.0%|4.00|None",
+		"shop|3 hours ago|2|2|50.0%|50.0%|4.00|None",
 		"&lt;b&gt;&amp;x=1|3 hours ago|–|–|–|–|–|None",
 	}, botRows(page))
 	require.Contains(t, page, `href="report?bot=%3cb%3e%26x%3d1"`)
