@@ -88,6 +88,9 @@ func (r *Report) significantChanges() findings {
 			verdict = ""
 			c = nil
 		}
+		if c == nil || c.isBetter() {
+			c = cmp.Or(r.worstDayOfAbandonment(s, tests), c)
+		}
 		if !s.kpi.NoDirection {
 			mark := s.mark(verdict, c)
 			f.marks[verdictID{s.row.KPI, s.bot()}] = mark

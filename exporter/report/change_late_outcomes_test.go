@@ -11,7 +11,7 @@ import (
 )
 
 func TestQuietWeekendsMakeNoFindingOnMessengersAndEmail(t *testing.T) {
-	periods := [][2]int{{8, 8}, {15, 15}, {4, 6}, {7, 13}, {14, 20}}
+	periods := [][2]int{{8, 8}, {15, 15}, {4, 6}, {0, 6}, {7, 13}, {14, 20}}
 	for first := range testutil.SampleSize(0, shortOr(0, 15)) {
 		periods = append(periods, [2]int{first, first}, [2]int{first, first + 2})
 	}
@@ -43,6 +43,38 @@ func TestTotalFailureIsListedOnMessengersAndEmail(t *testing.T) {
 			for _, want := range c.want {
 				assert.Contains(t, "\n"+strings.Join(lines, "\n"), "\nshop: "+want)
 			}
+		})
+	}
+}
+
+// Unanswered chats and requests close on the next day, except on the web.
+func TestDayOfTotalFailureIsListedInDailyAndWeeklyReports(t *testing.T) {
+	const firstThursday, wednesday, saturday, sunday = 3, 16, 19, 20
+	type failure struct {
+		channel, outage string
+		day, delay      int
+		kpi             string
+	}
+	failures := []failure{
+		{"email", "silence", sunday, 1, "Abandonment rate"},
+		{"email", "silence", firstThursday, 1, "Abandonment rate"},
+	}
+	for _, channel := range []string{"web", "whatsapp", "email"} {
+		delay := map[string]int{"whatsapp": 1, "email": 1}[channel]
+		for _, day := range []int{wednesday, saturday} {
+			failures = append(failures, failure{channel, "silence", day, delay, "Abandonment rate"})
+			failures = append(failures, failure{channel, "handover", day, 0, "Chat handover rate"})
+		}
+	}
+	for _, c := range testutil.Sample(2, failures) {
+		t.Run(fmt.Sprint(c.channel, " ", c.outage, " ", c.day), func(t *testing.T) {
+			day := c.day + c.delay
+			monday := day - day%7
+			h := historyOf(t, slowBot{c.channel, monday + 7, c.outage, c.day}.events())
+			daily := findingLines(mustMake(t, h, Options{Period: daysOfLog(day, day)}))
+			assert.Regexp(t, "(?m)^shop: "+c.kpi, strings.Join(daily, "\n"))
+			weekly := findingLines(mustMake(t, h, Options{Period: daysOfLog(monday, monday+6)}))
+			assert.Regexp(t, "(?m)^shop: "+c.kpi+" .*"+logStart.AddDate(0, 0, day).Format(" 2 January"), strings.Join(weekly, "\n"))
 		})
 	}
 }
