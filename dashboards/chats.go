@@ -16,7 +16,7 @@ var (
 	}
 )
 
-const noContainment = "No closed chats, or none contained yet"
+const noContainment = "No closed chats, or too many still open"
 
 const noFallback = "No message.bot events with fallback"
 

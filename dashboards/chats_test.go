@@ -41,23 +41,70 @@ func TestRepeatContactRateNeedsTenDaysOfTheSelectedBot(t *testing.T) {
 	require.Empty(t, history.At(t, view.Fill(selectBots(query, "new")), end))
 }
 
-// The answered chats of "new" have yet to time out. "broken" contained chats only before the time range.
-func TestContainmentIsUnknownUntilTheFirstContainedChat(t *testing.T) {
-	growth := map[string]float64{}
-	for bot, hourly := range map[string]struct{ contained, transferred, escalated float64 }{
-		"new": {0, 0, 5}, "router": {0, 10, 2}, "billing": {6, 0, 4},
+// newBot returns the counters of a bot with 100 chats an hour. The help desk ends the escalated chats at once, and the others time out.
+func newBot(t *testing.T, hours, contained, abandoned, timeout int) (h promtest.History, end time.Time) {
+	t.Helper()
+	values := map[string]string{}
+	for hour := range hours + 1 {
+		closed := 0
+		for outcome, chats := range map[string]int{
+			"contained": contained * max(hour-timeout, 0),
+			"abandoned": abandoned * max(hour-min(timeout, 24), 0),
+			"escalated": (100 - contained - abandoned) * hour,
+		} {
+			values[`bot_chats_outcome_total{outcome="`+outcome+`",`] += fmt.Sprint(" ", chats)
+			closed += chats
+		}
+		values["bot_chat_user_messages_count{"] += fmt.Sprint(" ", closed)
+		values["bot_chats_open{"] += fmt.Sprint(" ", 100*hour-closed)
+	}
+	for series, samples := range values {
+		h.Load(t, time.Hour, series+`job="j",bot="shop",channel="web"}`+samples)
+	}
+	return h, time.Unix(0, 0).Add(time.Duration(hours) * time.Hour)
+}
+
+func TestContainmentOfANewBotIsUnknownOrAboutRight(t *testing.T) {
+	tile := newBoard(Defaults(), chatsModule(), nil, nil).kpi(collectors.Containment)
+	for name, c := range map[string]struct{ contained, abandoned, timeout, knownAfter int }{
+		"web":                    {70, 10, 1, 8},
+		"messenger":              {70, 10, 24, 48},
+		"email":                  {70, 10, 72, 96},
+		"dead web bot":           {0, 100, 1, 10},
+		"dead email bot":         {0, 100, 72, 48},
+		"only handovers":         {0, 0, 72, 2},
+		"handovers and silences": {0, 50, 24, 48},
 	} {
+		t.Run(name, func(t *testing.T) {
+			for _, hours := range []int{2, 4, 12, 26, 36, 74, 84, c.knownAfter} {
+				h, end := newBot(t, hours, c.contained, c.abandoned, c.timeout)
+				percent, isShown := shownLines(t, tile, h, end, "shop")[thisPeriod]
+				if hours >= c.knownAfter {
+					require.True(t, isShown, "after %d hours", hours)
+				}
+				if isShown {
+					require.InDelta(t, c.contained, percent, 4, "after %d hours", hours)
+				}
+			}
+		})
+	}
+}
+
+// "broken" contained chats only before the time range.
+func TestRouterHasNoContainmentRateButItsFailuresCountInTheTotal(t *testing.T) {
+	growth := map[string]float64{}
+	for bot, hourly := range map[string]struct{ contained, transferred, escalated float64 }{"router": {0, 10, 2}, "billing": {6, 1, 4}} {
 		growth[`bot_chats_outcome_total{outcome="contained",bot="`+bot+`"}`] = hourly.contained
 		growth[`bot_chats_outcome_total{outcome="transferred",bot="`+bot+`"}`] = hourly.transferred
 		growth[`bot_chats_outcome_total{outcome="escalated",bot="`+bot+`"}`] = hourly.escalated
 	}
 	growth[`bot_chats_outcome_total{outcome="abandoned",bot="broken"}`] = 5
+	growth[`bot_chats_outcome_total{outcome="transferred",bot="broken"}`] = 1
 	h, end := hourlyHistory(t, 2, growth)
 	h.Load(t, time.Hour, `bot_chats_outcome_total{job="j",channel="web",bot="broken",outcome="contained"} 0 1x47`)
 	tile := newBoard(Defaults(), chatsModule(), nil, nil).kpi(collectors.Containment)
 	for bots, percent := range map[string]float64{"billing": 60, "router|billing": 50, "broken": 0} {
 		require.InDeltaMapValues(t, map[string]float64{thisPeriod: percent}, shownLines(t, tile, h, end, bots), 1e-9, bots)
 	}
-	require.Empty(t, shownLines(t, tile, h, end, "new"))
 	require.Empty(t, shownLines(t, tile, h, end, "router"))
 }

@@ -58,8 +58,8 @@ func windowSuffix(k collectors.KPI) string {
 // requiresNote returns a paragraph for a panel's description that names the events without which a KPI is unknown.
 func requiresNote(k collectors.KPI) string {
 	if k.NumeratorLags {
-		return "\n\nThe rate has no value until the first chat has closed as contained. Without chat.ended events, that takes 30 minutes " +
-			"on the web, a day on messengers, and three days by email."
+		return "\n\nA new bot has no rate while too many of its chats are still open, because contained chats often close last. " +
+			"A router bot, which transfers chats and contains none, has no rate either."
 	}
 	if k.RequiredPerBot() == nil {
 		return ""

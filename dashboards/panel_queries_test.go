@@ -42,7 +42,7 @@ func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheu
 func TestQueriesAreShort(t *testing.T) {
 	const perSenderFilter = 130 // a filter selects the bots that send or lack the events for a KPI
 	const perBucket = 100       // the service level reads a bucket as its third counter
-	const perFirstChat = 110    // the containment rate waits for the first contained chat
+	const perOpenChats = 110    // the containment rate waits for the open chats of a new bot
 	const perLateAnswers = 130  // a count of missed handovers subtracts the late answers
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		if strings.Contains(where, "/Firing alerts/") { // most of this query finds the likely cause, and the time range of each link
@@ -79,7 +79,7 @@ func TestQueriesAreShort(t *testing.T) {
 		value, _, _ := strings.Cut(q.Expr, "\nand on () last_over_time(") // the check for a complete earlier period is on its own line
 		limit := 400 + perSenderFilter*strings.Count(value, " on (bot) ") + perBucket*strings.Count(value, ",le=~")
 		limit += perLateAnswers * strings.Count(value, "bot_handover_late_total")
-		limit += perFirstChat * strings.Count(value, "max_over_time(bot_chats_outcome_total")
+		limit += perOpenChats * strings.Count(value, "delta(bot_chats_open")
 		require.LessOrEqual(t, len(value), limit, where)
 	})
 }

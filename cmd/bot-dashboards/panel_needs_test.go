@@ -211,6 +211,7 @@ func (p *panelInputs) losesSignal(part visibleValues) bool {
 }
 
 func (p *panelInputs) addQuery(query string) {
+	query = strings.ReplaceAll(query, `{outcome="transferred"} > 0`, "") // it only hides router bots, so no panel needs it
 	for _, s := range requiredSignals {
 		if strings.Contains(query, "max_over_time("+s.Evidence.Series[0].Metric.Name) {
 			p.signals = append(p.signals, s)

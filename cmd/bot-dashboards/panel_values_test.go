@@ -32,6 +32,7 @@ func TestPanelValuesMatchGoldenFile(t *testing.T) {
 	end := time.Date(2026, 3, 3, 2, 0, 0, 0, time.UTC) // the time range includes a midnight
 	past, expected := simulateHistory(end)
 	requireIncreasesMatchTotals(t, past, expected, end)
+	addEarlierChats(past)
 	cfg := dashboards.Defaults()
 	cfg.Rules.Replicas = []string{"instance"}
 	records, alerts, err := rules.Rules(cfg.Rules)
@@ -86,6 +87,18 @@ func TestPanelValuesMatchGoldenFile(t *testing.T) {
 		}
 	}
 	golden.File(t, "testdata/numbers.txt", palette.Replace(text.String()))
+}
+
+// addEarlierChats makes the bot look established, because the panels hide the containment rate of a new bot on a messenger.
+func addEarlierChats(past promtest.History) {
+	for _, s := range past {
+		if s.Metric.Get(model.MetricNameLabel) != collectors.ChatUserMessages.Name+"_count" {
+			continue
+		}
+		for i := range s.Floats {
+			s.Floats[i].F += 10_000
+		}
+	}
 }
 
 var palette = strings.NewReplacer("#009B70", "green", "#DB6100", "red", "#C48700", "orange", "#8C9196", "gray", "#3D95CF", "blue", "#C972A2", "purple", "#A1960D",

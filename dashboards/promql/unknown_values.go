@@ -6,11 +6,13 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
 // SampleSize returns a query for a KPI's denominator.
 func (s Scope) SampleSize(k collectors.KPI, w, ago Window, by ...metric.Label) Expr {
 	k.Requires = k.RequiredPerBot()
+	k.NumeratorLags = false // The failures of a router bot stay in the denominator.
 	return s.count(k.Denominator, k, w, ago, by)
 }
 
@@ -51,14 +53,33 @@ func signalsToCheck(k collectors.KPI, from collectors.Series) []*collectors.Sign
 	return slices.DeleteFunc(slices.Clone(k.Requires), func(s *collectors.Signal) bool { return s.Evidence.Series[0].Metric == from.Metric })
 }
 
-// unlessPremature hides a KPI whose numerator has never counted, if it has [collectors.KPI.NumeratorLags]. The counter is cumulative,
-// so a numerator that has stopped still gives 0.
+// unlessPremature hides a KPI that has [collectors.KPI.NumeratorLags] while the closed chats of a window are no fair sample. That is the
+// case if the open chats have changed by a large part of all chats that have ever closed, so it ends even if the bot fails completely.
 func (s Scope) unlessPremature(e Expr, k collectors.KPI, w, ago Window, by []metric.Label) Expr {
-	if !k.NumeratorLags || !s.HideUnknown || s.Historical {
+	const closedPerOpenChat = 8
+	if !s.hidesLaggingKPI(k) {
 		return e
 	}
-	ever := s.Series(k.Numerator.Series[0]).Ago(ago).EachOver("max_over_time", w).Sum(by...)
-	return e.And(ever.Where(">", 0))
+	change := s.Of(collectors.ChatsOpen).Ago(ago).Delta(w).Func("abs")
+	closed := s.withoutVariables().Of(collectors.ChatUserMessages).Count().Ago(ago).Now() // unlike the outcomes, it has the gauge's labels
+	excess := Number(closedPerOpenChat).Mul(change).Sub(closed).Sum(by...)
+	excess.defs = nil // these are not among the metrics that the query shows
+	return e.Unless(excess.Where(">", 0))
+}
+
+// withoutRouters drops the outcomes that a bot has never had from such a KPI's numerator, if the bot transfers chats. A router bot then
+// has no value instead of 0, and totals stay the same.
+func (s Scope) withoutRouters(numerator Expr, k collectors.KPI) Expr {
+	if !s.hidesLaggingKPI(k) {
+		return numerator
+	}
+	outcomes := s.withoutVariables().Of(collectors.ChatsOutcome)
+	transfers := outcomes.Is(collectors.ChatsOutcome.Label("outcome"), session.Transferred.String()).Now().Where(">", 0)
+	return numerator.Unless(outcomes.Now().Where("==", 0).And(transfers, metric.Bot))
+}
+
+func (s Scope) hidesLaggingKPI(k collectors.KPI) bool {
+	return k.NumeratorLags && s.HideUnknown && !s.Historical
 }
 
 // ifComplete hides a KPI's value for an earlier period if the data begins after the start of that
