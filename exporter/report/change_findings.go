@@ -89,7 +89,7 @@ func (r *Report) significantChanges() findings {
 			c = nil
 		}
 		if c == nil || c.isBetter() {
-			c = cmp.Or(r.worstDayOfAbandonment(s, tests), c)
+			c = cmp.Or(r.worstDayDespiteRhythm(s, tests), c)
 		}
 		if !s.kpi.NoDirection {
 			mark := s.mark(verdict, c)
@@ -125,7 +125,7 @@ func (r *Report) significantChanges() findings {
 
 // isWeeklyBacklog reports whether a wait of hours was about as long at the same time of the week before, as when a help desk opens.
 func (t *timeline) isWeeklyBacklog(c *change) bool {
-	if c.Unit != collectors.UnitSeconds || c.now.value() < time.Hour.Seconds() {
+	if !c.isWaitOfHours() {
 		return false
 	}
 	var weekBefore observation
@@ -135,6 +135,10 @@ func (t *timeline) isWeeklyBacklog(c *change) bool {
 		}
 	}
 	return weekBefore.cases >= collectors.MinSampleSize && !c.series.matters(c.now, weekBefore)
+}
+
+func (c *change) isWaitOfHours() bool {
+	return c.Unit == collectors.UnitSeconds && c.now.value() >= time.Hour.Seconds()
 }
 
 // isLike reports whether two changes have the same KPI and direction.

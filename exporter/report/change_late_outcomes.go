@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/report/calendar"
 	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
@@ -91,52 +90,6 @@ func (r *Report) startsPerClosedChat(bot string, lag int, spans ...timetext.Time
 		}
 	}
 	return started / closed
-}
-
-// worstDayOfAbandonment returns the worst day on which several times as many chats were abandoned as on comparable days, or nil.
-// Long timeouts give the rates a weekly rhythm, in which the search for incidents misses a dead bot on a quiet day.
-func (r *Report) worstDayOfAbandonment(s *kpiSeries, tests int) (worst *change) {
-	t := &r.timeline
-	_, delay := r.slowChannels(s.bot())
-	if s.kpi.Name != collectors.AbandonedChats.Name || t.step != Day || delay == 0 {
-		return nil
-	}
-	for step := range t.steps {
-		day := t.withComparableDays(s, step)
-		now := s.spans[step]
-		c := &change{Row: s.row, series: day, steps: stepRange{step, step + 1}, now: now, before: day.usual}
-		c.Value = now.value()
-		c.Previous = day.usual.value()
-		c.significance = day.improvement(now, day.usual)
-		c.when = t.describe(c.steps)
-		isExtreme := day.matters(now, day.usual) && day.factor(now, day.usual) >= calendar.MaxFactor(false)
-		if !isExtreme || -c.significance < threshold(tests*t.steps) || r.isDueToEarlierTraffic(c, tests) {
-			continue
-		}
-		if worst == nil || c.significance < worst.significance {
-			worst = c
-		}
-	}
-	return worst
-}
-
-// withComparableDays returns a copy of a series whose usual value is the same weekday of an earlier week, or else the other steps.
-func (t *timeline) withComparableDays(s *kpiSeries, step int) *kpiSeries {
-	days := slices.Delete(t.stepIndexes(), step, step+1)
-	if earlier := t.counterparts[step]; earlier >= 0 && s.spans[earlier].cases > 0 {
-		days = []int{earlier}
-	}
-	copied := *s
-	copied.swing = rhythmSwing
-	copied.usual = observation{}
-	copied.usualSpans = nil
-	for _, i := range days {
-		if s.spans[i].cases > 0 {
-			copied.usual = copied.usual.plus(s.spans[i])
-			copied.usualSpans = append(copied.usualSpans, t.spans[i])
-		}
-	}
-	return &copied
 }
 
 func wholeDaysIn(d time.Duration) int { return int(d / (24 * time.Hour)) }

@@ -20,7 +20,7 @@ import (
 type slowBot struct {
 	channel   string
 	days      int
-	outage    string // what all chats of outageDay end with: "silence" or "handover"; or "no agent" for all its handovers
+	outage    string // what all chats of outageDay end with: "silence" or "handover"
 	outageDay int
 }
 
@@ -32,13 +32,12 @@ func (b slowBot) events() *Events {
 		for i := range chats {
 			at := logStart.AddDate(0, 0, day).Add(time.Duration(i) * 10 * time.Hour / time.Duration(chats))
 			ending := []string{"handover", "handover", "silence", "", "", "", "", "", "", ""}[random.IntN(10)]
-			if day == b.outageDay && (b.outage != "no agent" || ending == "handover") {
+			if day == b.outageDay {
 				ending = cmp.Or(b.outage, ending)
 			}
 			more := map[string][]event.Event{
 				"silence":  {{Kind: event.MessageUser}},
 				"handover": {takeoverRequest, {Kind: event.MessageOperator}, {Kind: event.ChatEnded}},
-				"no agent": {takeoverRequest},
 			}
 			l.exchange(at, "shop", strconv.Itoa(len(l)), more[ending]...)
 		}
