@@ -93,5 +93,5 @@ func TestChatsExportExplainsRowsThatAreNotChats(t *testing.T) {
 	code, out, text := runCommand(t, "", "chats", "--events="+path)
 	require.Zero(t, code, text)
 	require.Contains(t, out, ",greeting,2026-03-02T08:00:00Z,,,,")
-	require.Equal(t, "Rows without an initiator, which the KPIs do not count as chats because the user never took part: 1 of 2\n", text)
+	require.Equal(t, "Rows without an initiator, which are no chats because the user never took part or continued an earlier chat: 1 of 2\n", text)
 }

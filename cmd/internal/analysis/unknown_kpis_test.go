@@ -44,6 +44,8 @@ func TestChatsDoesNotCallAHandoverMissedIfTheBotNeverReportsHumanAgents(t *testi
 		rows := commandtest.ScriptOutput(t, helpDesks(), commands["chats"], "--format=json", "--from=2025-12-03T23:40:00Z", "--bot="+bot)
 		assert.Regexp(t, `"handover_unanswered": ?`+want, rows, bot)
 	}
+	rows := commandtest.ScriptOutput(t, helpDesks(), commands["chats"], "--from=2025-12-03T23:40:00Z", "--bot=partial")
+	assert.Contains(t, rows, ",takeover,,", "the cell is empty in CSV")
 }
 
 func TestVerdictIncludesABotThatNeverHandsOver(t *testing.T) {

@@ -104,7 +104,7 @@ func (r *Rows) cells(c *Record, numeric []numericColumn, zone *time.Location) []
 		unanswered = end.Unanswered
 	}
 	if r.hasUnknownWait(c) {
-		unanswered = unknownFlag{}
+		unanswered = ""
 	}
 	if c.Via != 0 {
 		via = c.Via
