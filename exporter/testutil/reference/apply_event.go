@@ -95,7 +95,8 @@ func (f *model) chatOf(ev timedEvent, key ChatKey, p pair) *chat {
 
 // opens reports whether an event opens a chat if none is open.
 func (f *model) opens(ev timedEvent, key ChatKey) bool {
-	if f.isLateForItsChat(ev, key) && !ev.is(operatorKinds...) {
+	isFirstTakeover := ev.kind == "handover.requested" && ev.Via.String() == "takeover" && f.caseOf(key) == nil
+	if f.isLateForItsChat(ev, key) && !ev.is(operatorKinds...) && !isFirstTakeover {
 		return false
 	}
 	return ev.is(openingKinds...) || ev.kind == "chat.ended" && f.caseOf(key) != nil

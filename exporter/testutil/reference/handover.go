@@ -116,7 +116,7 @@ func (f *model) requestTakeover(c *chat, ev timedEvent) {
 	if c.waits || c.operatorInChat {
 		return
 	}
-	if c.isAutomaticReaction(ev) {
+	if c.isAutomaticReaction(ev) || c.isAskedByUser(ev) {
 		last := operatorEvent{at: c.lastOperatorTime(), message: c.steppedIn[len(c.steppedIn)-1].message}
 		c.steppedIn = nil
 		if !last.at.Before(ev.at) {
@@ -152,6 +152,12 @@ func (c *chat) isAutomaticReaction(request timedEvent) bool {
 		return false
 	}
 	return isRecent(c.lastAction) || c.lastAnswer != nil && isRecent(c.lastAnswer.at)
+}
+
+// isAskedByUser reports whether a human agent has stepped in, but the user has acted after the agent's last event, and at most 10 s
+// before a request.
+func (c *chat) isAskedByUser(request timedEvent) bool {
+	return len(c.steppedIn) > 0 && c.lastAction.After(c.lastOperatorTime()) && request.at.Sub(c.lastAction) <= sameTurn
 }
 
 // accept records that a human agent accepted the chat or wrote in it. Either event ends the user's

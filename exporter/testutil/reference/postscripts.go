@@ -63,7 +63,8 @@ func (f *model) starts(c *chat, ev timedEvent) bool {
 		return true
 	case "handover.requested":
 		reopensCase := f.isPostscript(ev, c.key) && f.isCaseClosed(c)
-		return reopensCase || !c.isOperatorPresent(ev)
+		hasBotAnswered := c.userMessages > 0 && c.lastAnswer != nil && c.lastAnswer.at.After(c.lastOperatorTime())
+		return reopensCase || hasBotAnswered || !c.isOperatorPresent(ev)
 	case "element.clicked":
 		return !f.isPostscript(ev, c.key) && !f.isForDesk(c, ev)
 	case "message.user":
