@@ -74,7 +74,7 @@ func TestUpgradeOverPrometheus(t *testing.T) {
 	for _, commit := range proctest.Releases() {
 		for repeat := true; repeat; {
 			repeat = false
-			t.Run(commit, func(t *testing.T) { repeat = testUpgrade(t, program, proctest.BuildRelease(t, commit, t.TempDir())) })
+			t.Run(commit, func(t *testing.T) { repeat = testUpgrade(t, program, proctest.BuildRelease(t, commit)) })
 		}
 	}
 }

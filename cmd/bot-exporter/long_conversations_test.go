@@ -59,7 +59,7 @@ func (in *installation) countUntil(p *dayScenario, day float64, program string) 
 
 // runRelease runs release 0.12.0 until mondayMorning.
 func (in *installation) runRelease(p *dayScenario) {
-	in.countUntil(p, mondayMorning, proctest.BuildRelease(in.t, release012, in.t.TempDir()))
+	in.countUntil(p, mondayMorning, proctest.BuildRelease(in.t, release012))
 	require.Positive(in.t, in.value("bot_handover_unanswered_total"), "the release must have missed the weekend's requests")
 }
 

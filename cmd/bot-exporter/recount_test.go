@@ -233,7 +233,7 @@ func (in *installation) requireMappingWarnings(want bool, flags []string) {
 func TestUpgradeGivesTheReportOfAFreshExporterThroughKills(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	released := proctest.BuildRelease(t, release012, t.TempDir())
+	released := proctest.BuildRelease(t, release012)
 	for _, layout := range []string{"one stream", "list", "replicas", "partitions"} {
 		t.Run(layout, func(t *testing.T) {
 			t.Parallel()
@@ -266,7 +266,7 @@ func TestRestoredBackupUndoesTheRecountOfAnUpgradeForGood(t *testing.T) {
 	in := mappedInstallations(t, "one stream")[0]
 	in.flags = append(in.flags, deskFlags(t, listMapping, "")...)
 	storage := "--storage.path=" + in.dir
-	in.start(proctest.BuildRelease(t, release012, t.TempDir()))
+	in.start(proctest.BuildRelease(t, release012))
 	before := in.pastReport()
 	in.Stop(syscall.SIGTERM)
 	_, backup, _ := runCommand(t, "", "checkpoint", "backup", storage)

@@ -162,7 +162,7 @@ func TestUpgradeOfReplicasLowersNoScrapedCounter(t *testing.T) {
 		"the latest release counts test chats": {proctest.LatestRelease(), "events: {include_test: true}"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			released := proctest.BuildRelease(t, old.commit, t.TempDir())
+			released := proctest.BuildRelease(t, old.commit)
 			current := proctest.Program(t)
 			s := startScrapedReplicas(t, released, "--config.file="+testutil.TempFile(t, "old.yml", old.config))
 			for _, r := range []*scrapedReplica{s.first, s.second} {
@@ -225,7 +225,7 @@ func TestRollbackRestoresTheBackupAndLosesNoEvent(t *testing.T) {
 	restore := section(t, upgradeGuide, "Roll back")[0]
 	for _, commit := range []string{"096f38d3", proctest.LatestRelease()} {
 		t.Run(commit, func(t *testing.T) {
-			released := proctest.BuildRelease(t, commit, t.TempDir())
+			released := proctest.BuildRelease(t, commit)
 			s := startScrapedReplicas(t, released)
 			s.stop(s.first)
 			dir := t.TempDir()

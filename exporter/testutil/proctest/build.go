@@ -14,21 +14,39 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-var built struct {
+// builds has a *sharedBuild for each program that the tests of a package have asked for.
+var builds sync.Map
+
+type sharedBuild struct {
 	once sync.Once
 	dir  string
 	err  error
 }
 
-// Main runs a package's tests and then removes the binary that Program built. Call it from
+// buildOnce calls build with an empty directory, only once for each name. It returns the path of bot-exporter in that directory.
+func buildOnce(t testing.TB, name string, build func(dir string) error) string {
+	t.Helper()
+	value, _ := builds.LoadOrStore(name, &sharedBuild{})
+	b := value.(*sharedBuild) //nolint:errcheck // the map has no other values
+	b.once.Do(func() {
+		b.dir, b.err = os.MkdirTemp("", "proctest-")
+		if b.err == nil {
+			b.err = build(b.dir)
+		}
+	})
+	require.NoError(t, b.err)
+	return filepath.Join(b.dir, "bot-exporter")
+}
+
+// Main runs a package's tests and then removes the binaries that Program and BuildRelease built. Call it from
 // TestMain.
 func Main(m *testing.M) (code int) {
 	_ = os.Unsetenv("TZ") // The program would warn about it, and many tests expect no warning.
 	// The test process keeps the GOGC that make has set, but the programs that it starts must use their own tuning.
 	_ = os.Unsetenv("GOGC")
 	code = m.Run()
-	if built.dir != "" {
-		_ = os.RemoveAll(built.dir)
+	for _, value := range builds.Range {
+		_ = os.RemoveAll(value.(*sharedBuild).dir) //nolint:errcheck // the map has no other values
 	}
 	return code
 }
@@ -70,14 +88,9 @@ func Tool(t testing.TB, variable string) string {
 func Program(t testing.TB) string {
 	t.Helper()
 	testutil.Slow(t)
-	built.once.Do(func() {
-		built.dir, built.err = os.MkdirTemp("", "proctest-")
-		if built.err == nil {
-			built.err = Build("github.com/bot-exporter/bot-exporter/cmd/bot-exporter", built.dir)
-		}
+	return buildOnce(t, "current", func(dir string) error {
+		return Build("github.com/bot-exporter/bot-exporter/cmd/bot-exporter", dir)
 	})
-	require.NoError(t, built.err)
-	return filepath.Join(built.dir, "bot-exporter")
 }
 
 // Build compiles a main package into dir, with the same flags as a release build. It also makes
@@ -106,24 +119,30 @@ func goCommand(args ...string) ([]byte, error) {
 	return out, nil
 }
 
-// BuildRelease builds bot-exporter from the given commit in dir and returns its path. It skips the test
+// BuildRelease builds bot-exporter from the given commit, once per test binary, and returns its path. It skips the test
 // if the clone lacks the commit. Tests of any release but the latest are left to the nightly workflow.
-func BuildRelease(t testing.TB, commit, dir string) string {
+func BuildRelease(t testing.TB, commit string) string {
 	t.Helper()
 	testutil.Slow(t)
 	if commit != LatestRelease() {
 		testutil.Nightly(t)
 	}
 	top := strings.TrimSpace(Run(t, exec.Command("git", "rev-parse", "--show-toplevel")))
-	source := filepath.Join(dir, commit+".tar")
-	path := filepath.Join(dir, commit)
-	if out, err := exec.Command("git", "-C", top, "archive", "--output="+source, commit).CombinedOutput(); err != nil {
+	if out, err := exec.Command("git", "cat-file", "-e", commit+"^{commit}").CombinedOutput(); err != nil {
 		t.Skipf("this clone does not have %s: %s", commit, out)
 	}
-	require.NoError(t, os.Mkdir(path, 0o755))
-	Run(t, exec.Command("tar", "-xf", source, "-C", path))
-	build := exec.Command("go", "build", "-C", path, "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", "released", "./cmd/bot-exporter")
-	build.Env = buildEnv()
-	Run(t, build)
-	return filepath.Join(path, "released")
+	return buildOnce(t, commit, func(dir string) error {
+		source := t.TempDir()
+		archive := filepath.Join(t.TempDir(), "source.tar")
+		for _, cmd := range []*exec.Cmd{
+			exec.Command("git", "-C", top, "archive", "--output="+archive, commit),
+			exec.Command("tar", "-xf", archive, "-C", source),
+		} {
+			if out, err := cmd.CombinedOutput(); err != nil {
+				return fmt.Errorf("%s: %w\n%s", cmd, err, out)
+			}
+		}
+		_, err := goCommand("build", "-C", source, "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", dir+"/", "./cmd/bot-exporter")
+		return err
+	})
 }
