@@ -36,7 +36,7 @@ func TestBackfillEndsWithTheTotalsOfReplay(t *testing.T) {
 	testutil.Slow(t)
 	_, total, _ := runCommand(t, "", "replay", sample)
 	path := filepath.Join(t.TempDir(), "history.txt")
-	flags := []string{"backfill", "--events=" + sample, "--to=openmetrics", "--label=job=bots"}
+	flags := []string{"backfill", "--events=" + sample, "--to=openmetrics", "--label=job=bots", "--step=10m"}
 	code, out, _ := runCommand(t, "", append(flags, "--output="+path)...)
 	require.Equal(t, 0, code)
 	require.Empty(t, out)
@@ -94,7 +94,8 @@ func TestBackfillSkipsIsolatedOldEvents(t *testing.T) {
 	require.Equal(t, [][]string{{"2", "1767139200"}, {"3", "1767225600"}, {"4", "1767312000"}, {"5", "1767398400"}}, submatches(times, out))
 	require.Contains(t, log, "to include it, set --from")
 	require.Contains(t, log, "first_event=2000-01-01T00:00:00")
-	code, out, log = runCommand(t, "", append(flags, "--from=2000-01-01T00:00:00Z")...)
+	const aboutAYear = "--step=8765h36m" // Steps count from 1970, so the 30th is the start of 2000.
+	code, out, log = runCommand(t, "", append(flags[:2:2], aboutAYear, "--from=2000-01-01T00:00:00Z")...)
 	require.Equal(t, 0, code, log)
 	require.Equal(t, []string{"1", "946684800"}, submatches(times, out)[0])
 	require.NotContains(t, log, "to include it, set --from")
