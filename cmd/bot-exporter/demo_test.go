@@ -25,6 +25,7 @@ func TestDemoFillsEveryModuleAndCleansUp(t *testing.T) {
 	t.Setenv("TMPDIR", tmp)
 	d := waitForListener(t, startProgram(t, "demo", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0", "--receive.listen-address=127.0.0.1:0", "--chats-per-hour=300", "--log.level=info",
 		"--time.zone=Asia/Tokyo", "--config.file="+testutil.TempFile(t, "c.yml", "limits: {series: 12345}")))
+	d.waitForLongCatchUp()
 	for _, m := range collectors.Catalog() {
 		d.Until(m.Name+" has a nonzero metric", func() bool {
 			_, text := d.Get("/metrics")
@@ -59,6 +60,21 @@ func TestDemoFillsEveryModuleAndCleansUp(t *testing.T) {
 	left, err := filepath.Glob(filepath.Join(tmp, "*"))
 	require.NoError(t, err)
 	require.Empty(t, left)
+}
+
+// waitForLongCatchUp waits until the process is ready, for as long as it makes progress. Under the race detector, counting the
+// demo's history takes most of proctest.Timeout.
+func (d *serverProcess) waitForLongCatchUp() {
+	d.t.Helper()
+	for isReady, applied := false, 0.0; !isReady; {
+		before := applied
+		d.Until("the exporter is ready or has applied more messages", func() bool {
+			_, text := d.Get("/metrics")
+			isReady = metricValue(text, "bot_exporter_ready") == 1
+			applied = metricValue(text, "bot_exporter_applied_sequence")
+			return isReady || applied > before+10_000
+		})
+	}
 }
 
 // The printed commands must work in another directory, without the program in the PATH, and with

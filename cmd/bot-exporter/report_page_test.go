@@ -86,6 +86,7 @@ func TestReportsSayThatOldEventsHaveExpired(t *testing.T) {
 	_, err = js.UpdateStream(&info.Config)
 	require.NoError(t, err)
 	d := startServe(t, "--nats.url="+broker, "--storage.path="+t.TempDir())
+	d.waitForSequence(200)
 	d.untilNow()
 	_, page := d.Get("/report?from=1d")
 	_, file, _ := runCommand(t, "", "report", "--nats.url="+broker, "--from=1d", "--format=html")
@@ -105,6 +106,7 @@ func TestReportPageNamesItsPartition(t *testing.T) {
 	_, err = js.Publish("bot.p.1.shop.web.u", []byte(`{"specversion":"1.0","id":"1","source":"/t","type":"bot.message.user",`+
 		`"data":{"bot":"shop","channel":"web","chat":"c","user":"u"}}`))
 	require.NoError(t, err)
+	d.waitForSequence(1)
 	d.untilNow()
 	_, page = d.Get("/report?from=1d")
 	require.Contains(t, page, "covers only partition 1/2")
