@@ -35,6 +35,12 @@ func startPrometheus(t *testing.T, data, config string, flags ...string) *promet
 	return &prometheus{&serverProcess{s, t}}
 }
 
+// Until waits until ok returns true. It polls slowly if the queries are expensive.
+func (p *prometheus) Until(what string, ok func() bool) {
+	p.t.Helper()
+	p.serverProcess.Until(what, proctest.Paced(ok))
+}
+
 // query returns the current values of a query. It returns nil if the server is not ready or no
 // series matches.
 func (p *prometheus) query(q string) []float64 { return p.queryAt(time.Now(), q) }

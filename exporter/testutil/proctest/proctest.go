@@ -35,6 +35,24 @@ func Until(t testing.TB, what string, ok func() bool, describe func() string) {
 	}
 }
 
+// Paced wraps an expensive condition for Until, such as one that starts a program. After each check, the result is false without
+// a check for three times as long as the check took, but at most for a second. This leaves the CPU to the awaited work.
+func Paced(ok func() bool) func() bool {
+	var next time.Time
+	return func() bool {
+		start := time.Now()
+		if start.Before(next) {
+			return false
+		}
+		if ok() {
+			return true
+		}
+		rest := min(3*time.Since(start), time.Second)
+		next = time.Now().Add(rest)
+		return false
+	}
+}
+
 // Loopback returns a loopback IP address for test servers that restart on the same port. On Linux
 // the address is unique to this process. This keeps the port free while the server is down, whereas
 // on 127.0.0.1 any outgoing connection could take it.
