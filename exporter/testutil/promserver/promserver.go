@@ -40,7 +40,11 @@ func Start(t testing.TB, o Options) *proctest.Server {
 		"--storage.tsdb.path=" + cmp.Or(o.DataDir, filepath.Join(dir, "data")),
 		"--web.listen-address=" + cmp.Or(o.Address, "127.0.0.1:0"),
 	}, o.Flags...)
-	s := proctest.Listening(proctest.Start(t, exec.Command(o.Program, args...)))
+	cmd := exec.Command(o.Program, args...)
+	if _, isBenchmark := t.(*testing.B); !isBenchmark {
+		cmd.Env = append(os.Environ(), "GOGC=400") // The default of 75 makes queries on the tests' small heaps expensive.
+	}
+	s := proctest.Listening(proctest.Start(t, cmd))
 	s.Ready()
 	return s
 }
