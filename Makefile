@@ -96,12 +96,13 @@ SHORT_FLAG = $(if $(SHORT),-short)
 # Some tests mostly wait for a server, so running four packages at once is faster even on two cores.
 # GOGC=400 saves CPU time, because the tests produce much garbage on small heaps. With -short, rapid runs a fifth of RAPID_CHECKS.
 # After one failure, other tests can wait minutes for the same fault, so only CI and updates of golden files continue.
-test test-all: export GOGC ?= 400
+# The tests skip vet, because "make lint" runs all of its checks.
+test test-all race: export GOGC ?= 400
 FAILFAST = $(if $(CI)$(UPDATE_GOLDEN),,-failfast)
 .PHONY: test
 test: export RAPID_CHECKS ?= 25
 test: ## Run the fast tests of every package (needs only Go)
-	@env $(addprefix -u ,$(TOOL_VARIABLES)) $(GO) test -short $(FAILFAST) -p 4 -timeout 30m ./...
+	@env $(addprefix -u ,$(TOOL_VARIABLES)) $(GO) test -short $(FAILFAST) -vet=off -p 4 -timeout 30m ./...
 
 .PHONY: check
 check: tools ## Run all tests, including the slow ones and those that need external programs
@@ -110,21 +111,22 @@ check: tools ## Run all tests, including the slow ones and those that need exter
 # This target runs in a second make process, which finds the programs that "tools" has just built. The longest packages start first.
 .PHONY: test-all
 test-all:
-	@$(GO) test -p 4 -parallel 3 -timeout 60m ./cmd/bot-exporter ./deploy/test/deploytest ./exporter/testutil/faulttest ./cmd/bot-dashboards ./...
+	@$(GO) test -vet=off -p 4 -parallel 3 -timeout 60m ./cmd/bot-exporter ./deploy/test/deploytest ./exporter/testutil/faulttest ./cmd/bot-dashboards ./...
 
 .PHONY: tools
 tools: $(addprefix $(TOOLS)/,$(TEST_TOOLS)) ## Build the external programs for the slow tests into .tools/bin
 
 # These packages contain the concurrent code: the engine, the web server, the NATS source, the receiver and the daemon.
-# The two longest tests are skipped, because they take ten times as long under the race detector and add no coverage of concurrency.
+# The longest computations are skipped, because they take ten times as long under the race detector and add no coverage of concurrency.
+RACE_SKIPPED := SettingsChange$$|EveryLinkOfTheDemo|ReportWhyAndVerdictFindTheDemoStory|DemoHistoryIsBounded
 .PHONY: race
 race: export SLOW_TESTS := 1
 race: ## Run the tests of concurrent code under the race detector (needs a C compiler)
-	CGO_ENABLED=1 $(GO) test -race -short -p 4 -vet=off -timeout 30m -skip '^Test(SettingsChange$$|EveryLinkOfTheDemo)' \
+	CGO_ENABLED=1 $(GO) test -race -short -p 4 -vet=off -timeout 30m -skip '^Test($(RACE_SKIPPED))' \
 	  ./exporter/engine ./exporter/testutil/faulttest ./exporter/web/... ./exporter/jetstream/... ./exporter/receive ./exporter/receive/internal/publish \
 	  ./exporter/receive/internal/spanlog ./cmd/internal/cli ./cmd/internal/daemon ./exporter/analysis/causes
 	CGO_ENABLED=1 $(GO) test -race -short -vet=off -timeout 30m ./cmd/bot-exporter ./exporter/storage \
-	  -run '^Test(ServeWithEmbeddedNATS|ServeCountsReceivedEvents|ServeNotifies|ReloadApplies|DemoFills|BackfillBeginsAtZero|WatermarkRoundTrips)'
+	  -run '^Test(ServeWithEmbeddedNATS|ServeCountsReceivedEvents|ServeNotifies|ReloadApplies|DemoFills|BackfillBeginsAtZero|CommandTranscripts|WatermarkRoundTrips)'
 
 .PHONY: partitions-million
 partitions-million: ## Compare four partitions with one exporter, using a million events from 200,000 users
