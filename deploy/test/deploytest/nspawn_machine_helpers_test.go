@@ -84,6 +84,12 @@ func (m *machine) reboot() {
 	m.boot()
 }
 
+// Until waits until ok returns true. It polls slowly, because most conditions start programs in the machine.
+func (m *machine) Until(what string, ok func() bool) {
+	m.t.Helper()
+	m.Process.Until(what, proctest.Paced(ok))
+}
+
 func (m *machine) command(args ...string) *exec.Cmd {
 	cmd := exec.Command("nsenter", append([]string{"--target=" + m.init, "--all", "--wdns=/root", "--"}, args...)...)
 	cmd.Env = []string{"HOME=/root", "LANG=C.UTF-8", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"}
