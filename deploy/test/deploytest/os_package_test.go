@@ -25,15 +25,21 @@ const (
 	natsGuide         = "nats/README.md"
 )
 
-// buildPackages builds the release packages into a directory of the machine.
+// buildPackages builds the release packages, once for all tests, and copies them into a directory of the machine.
 func (m *machine) buildPackages(dir string) {
 	m.t.Helper()
-	tool, programs, out := proctest.Tool(m.t, "PACKAGE"), m.t.TempDir(), filepath.Join(m.root, dir)
-	require.NoError(m.t, os.Link(proctest.Program(m.t), filepath.Join(programs, "bot-exporter")))
-	require.NoError(m.t, proctest.Build("github.com/bot-exporter/bot-exporter/cmd/bot-dashboards", programs))
-	made := succeeds(m.t, root, tool, "1.2.3-4-g5678abc", "20260102-15:04:05", programs, out)
-	assert.Equal(m.t, 3, strings.Count(made, "\n"), "a deb, an rpm and an archive")
-	m.checkArchive(out)
+	tool := proctest.Tool(m.t, "PACKAGE")
+	exporter := proctest.Program(m.t)
+	packages := proctest.BuildOnce(m.t, "packages", func(out string) error {
+		programs := m.t.TempDir()
+		require.NoError(m.t, os.Link(exporter, filepath.Join(programs, "bot-exporter")))
+		require.NoError(m.t, proctest.Build("github.com/bot-exporter/bot-exporter/cmd/bot-dashboards", programs))
+		made := succeeds(m.t, root, tool, "1.2.3-4-g5678abc", "20260102-15:04:05", programs, out)
+		assert.Equal(m.t, 3, strings.Count(made, "\n"), "a deb, an rpm and an archive")
+		m.checkArchive(out)
+		return nil
+	})
+	require.NoError(m.t, os.CopyFS(filepath.Join(m.root, dir), os.DirFS(packages)))
 }
 
 // checkArchive checks that the release archive contains one directory with everything in deploy

@@ -14,7 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-// builds has a *sharedBuild for each program that the tests of a package have asked for.
+// builds has a *sharedBuild for each name that the tests of a package have asked for.
 var builds sync.Map
 
 type sharedBuild struct {
@@ -23,8 +23,8 @@ type sharedBuild struct {
 	err  error
 }
 
-// buildOnce calls build with an empty directory, only once for each name. It returns the path of bot-exporter in that directory.
-func buildOnce(t testing.TB, name string, build func(dir string) error) string {
+// BuildOnce calls build with an empty directory, once per test binary and name, and returns that directory.
+func BuildOnce(t testing.TB, name string, build func(dir string) error) string {
 	t.Helper()
 	value, _ := builds.LoadOrStore(name, &sharedBuild{})
 	b := value.(*sharedBuild) //nolint:errcheck // the map has no other values
@@ -35,11 +35,10 @@ func buildOnce(t testing.TB, name string, build func(dir string) error) string {
 		}
 	})
 	require.NoError(t, b.err)
-	return filepath.Join(b.dir, "bot-exporter")
+	return b.dir
 }
 
-// Main runs a package's tests and then removes the binaries that Program and BuildRelease built. Call it from
-// TestMain.
+// Main runs a package's tests and then removes the directories of BuildOnce. Call it from TestMain.
 func Main(m *testing.M) (code int) {
 	_ = os.Unsetenv("TZ") // The program would warn about it, and many tests expect no warning.
 	// The test process keeps the GOGC that make has set, but the programs that it starts must use their own tuning.
@@ -88,9 +87,10 @@ func Tool(t testing.TB, variable string) string {
 func Program(t testing.TB) string {
 	t.Helper()
 	testutil.Slow(t)
-	return buildOnce(t, "current", func(dir string) error {
+	built := BuildOnce(t, "current", func(dir string) error {
 		return Build("github.com/bot-exporter/bot-exporter/cmd/bot-exporter", dir)
 	})
+	return filepath.Join(built, "bot-exporter")
 }
 
 // Build compiles a main package into dir, with the same flags as a release build. It also makes
@@ -131,7 +131,7 @@ func BuildRelease(t testing.TB, commit string) string {
 	if out, err := exec.Command("git", "cat-file", "-e", commit+"^{commit}").CombinedOutput(); err != nil {
 		t.Skipf("this clone does not have %s: %s", commit, out)
 	}
-	return buildOnce(t, commit, func(dir string) error {
+	built := BuildOnce(t, commit, func(dir string) error {
 		source := t.TempDir()
 		archive := filepath.Join(t.TempDir(), "source.tar")
 		for _, cmd := range []*exec.Cmd{
@@ -145,4 +145,5 @@ func BuildRelease(t testing.TB, commit string) string {
 		_, err := goCommand("build", "-C", source, "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", dir+"/", "./cmd/bot-exporter")
 		return err
 	})
+	return filepath.Join(built, "bot-exporter")
 }
