@@ -166,13 +166,15 @@ func TestReportWritesAFileAndRejectsInvalidFlags(t *testing.T) {
 // The report must show the "MONEY SAVED" section only with --chat-value. The flag must not change
 // the CSV output.
 func TestReportShowsMoneySavedWithChatValue(t *testing.T) {
-	flags := []string{"report", sample, "--from=2026-03-02", "--to=2026-03-02"}
+	_, firstDay, _ := runCommand(t, "", "report", sample, "--from=2026-03-02", "--to=2026-03-02", "--chat-value=4 EUR")
+	require.Contains(t, firstDay, "\nMONEY SAVED\n  Unknown, because too many chats are still open", "the closed chats save only 40 EUR")
+	flags := []string{"report", sample, "--from=2026-03-02", "--to=2026-03-03"}
 	worth := append(flags[:len(flags):len(flags)], "--chat-value=4 EUR")
 	_, without, _ := runCommand(t, "", flags...)
 	code, with, text := runCommand(t, "", worth...)
 	require.Equal(t, 0, code, text)
 	require.NotContains(t, without, "MONEY SAVED")
-	require.Regexp(t, `\nMONEY SAVED +value\n  Net savings in EUR +\d`, with)
+	require.Regexp(t, `\nMONEY SAVED +value\n  Net savings in EUR +56.00\n`, with)
 	_, without, _ = runCommand(t, "", append(flags, "--format=csv")...)
 	_, with, _ = runCommand(t, "", append(worth, "--format=csv")...)
 	require.Equal(t, without, with)
