@@ -92,8 +92,8 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			fmt.Fprintf(std.Err, "No %s started in the selected period. The available events are %s.\n", wanted, read.Stored)
 		}
 		if err == nil && written.NotStarted > 0 {
-			fmt.Fprintf(std.Err, "Rows without an initiator, which are no chats because the user never took part or continued an earlier chat: %d of %d\n",
-				written.NotStarted, written.Rows)
+			fmt.Fprintf(std.Err, "Rows without an initiator, which are no chats because the user never took part or continued "+
+				"an earlier chat: %d of %d\n", written.NotStarted, written.Rows)
 		}
 		sendersExpired := read.Expired && known == nil
 		if err == nil && sendersExpired && written.UnknownWaits > 0 {
