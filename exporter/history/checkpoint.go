@@ -16,7 +16,7 @@ const SectionName = "history"
 // RecountVersion is the first version of the section that has the whole Recount, and not only its MissedUntil.
 const RecountVersion = 2
 
-// timeoutsVersion is the first version that has Recount.TimeoutsChanged.
+// timeoutsVersion is the first version that has Recount.TimeoutsChanged and Recount.IsDueForCases.
 const timeoutsVersion = 3
 
 const sectionVersion = timeoutsVersion
@@ -57,6 +57,7 @@ func (s *saved) write(w *codec.Writer) {
 	w.Int(s.recount.OtherMappingUntil)
 	w.Bool(s.recount.WasConfirmed)
 	w.Int(s.recount.TimeoutsChanged)
+	w.Bool(s.recount.IsDueForCases)
 }
 
 func readSection(section collectors.RawSection) (*saved, error) {
@@ -84,6 +85,7 @@ func readSection(section collectors.RawSection) (*saved, error) {
 	}
 	if section.Version >= timeoutsVersion {
 		s.recount.TimeoutsChanged = r.Int()
+		s.recount.IsDueForCases = r.Bool()
 	}
 	if s.hasOpenDay && len(s.files) == 0 {
 		r.Fail()

@@ -54,9 +54,9 @@ func TestSectionOfAnEarlierReleaseMakesARecountDue(t *testing.T) {
 	c.send(start)
 	c.send(start.Add(time.Hour))
 	current := raw(c.Section())
-	const newFields = 7 // each has one byte here
+	const newFields = 8 // each has one byte here
 	first := collectors.RawSection{Name: SectionName, Version: 1, Data: current.Data[:len(current.Data)-newFields]}
-	second := collectors.RawSection{Name: SectionName, Version: 2, Data: current.Data[:len(current.Data)-1]}
+	second := collectors.RawSection{Name: SectionName, Version: 2, Data: current.Data[:len(current.Data)-2]}
 	otherRules := collectors.RawSection{Name: SectionName, Version: current.Version, Data: slices.Clone(current.Data)}
 	otherRules.Data[len(first.Data)]--
 	due := Recount{Changed: afterHours(1), Due: afterHours(1)}
@@ -77,6 +77,7 @@ func TestRecountSurvivesARestartAndIsRepeatedOnce(t *testing.T) {
 	c.send(start)
 	want := Recount{Changed: afterHours(0), Due: 2, InputChanged: 3, OtherMappingUntil: 4, MissedUntil: 5, WasConfirmed: true}
 	want.TimeoutsChanged = 6
+	want.IsDueForCases = true
 	c.Recount = want
 	c.restart(t)
 	require.Equal(t, want, c.Recount)
@@ -94,6 +95,8 @@ func TestRecountIsRepeatedNoLongerThanTheHelpDeskKeepsConversations(t *testing.T
 	for r.Due != 0 {
 		times = append(times, r.Due)
 		r.Finish(Finished{At: r.Due, Settings: &settings, LacksConversations: true})
+		warnings := r.Warnings(start, start.AddDate(0, 1, 0), time.UTC)
+		require.Equal(t, len(times) == 1, len(warnings) == 1, "only the chats that were open deserve a warning")
 	}
 	require.Equal(t, []int64{afterHours(0), afterHours(73), afterHours(146), afterHours(219), afterHours(292)}, times)
 }

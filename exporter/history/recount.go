@@ -21,6 +21,8 @@ type Recount struct {
 
 	// WasConfirmed says that a user has requested a recount, so the counters may include events that never took place.
 	WasConfirmed bool
+	// IsDueForCases says that the chats that were open at the change have been recounted, and only the help desk's cases remain.
+	IsDueForCases bool
 }
 
 func (r *Recount) rulesChanged(at int64) {
@@ -45,12 +47,16 @@ func (r *Recount) Finish(f Finished) {
 		r.TimeoutsChanged = 0
 	}
 	timeout := f.Settings.LongestTimeout()
-	miscountedUntil := r.Changed
-	if f.LacksConversations && f.At < r.Changed+int64(timeout+session.CaseWindow) {
-		miscountedUntil = f.At
-	}
-	r.Due = miscountedUntil + int64(timeout+time.Hour)
-	if r.Due <= f.At {
+	interval := int64(timeout + time.Hour)
+	chatsHaveClosed := r.Changed+interval <= f.At
+	mayHaveOldCases := f.At < r.Changed+int64(timeout+session.CaseWindow)
+	r.IsDueForCases = chatsHaveClosed && mayHaveOldCases && f.LacksConversations
+	switch {
+	case !chatsHaveClosed:
+		r.Due = r.Changed + interval
+	case r.IsDueForCases:
+		r.Due = f.At + interval
+	default:
 		r.Due = 0
 	}
 }
@@ -89,7 +95,7 @@ func (r Recount) Warnings(from, to time.Time, zone *time.Location) (warnings []s
 	case r.Due <= r.Changed:
 		warnings = append(warnings, fmt.Sprintf("The days up to %s have not been recounted since the upgrade. The exporter's status "+
 			"page shows the progress.", formatTime(r.Due, zone)))
-	case to.After(changed):
+	case to.After(changed) && !r.IsDueForCases:
 		warnings = append(warnings, fmt.Sprintf("The chats that were open on %s are counted partly with earlier rules or settings. "+
 			"The exporter corrects their outcomes on %s.", formatTime(r.Changed, zone), formatTime(r.Due, zone)))
 	}
