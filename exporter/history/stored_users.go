@@ -1,10 +1,13 @@
 package history
 
 import (
+	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
@@ -25,7 +28,9 @@ func (d *Day) takeUsers(stored []part, otherHandovers map[string]bool) {
 	isTaken := func(c session.Cohort, bot, channel string) bool {
 		return c != session.CohortRequestedHandover || !otherHandovers[pairKey(bot, channel)]
 	}
-	isOfUsers := d.userSeries(isTaken)
+	hasSameMessages := d.hasMessagesPerUserOf(stored)
+	takenSeries := func(day *Day) []bool { return day.userSeries(isTaken, hasSameMessages) }
+	isOfUsers := takenSeries(d)
 	d.Changes = slices.DeleteFunc(d.Changes, func(p Point) bool {
 		series, _ := p.Series()
 		return isOfUsers[series]
@@ -38,7 +43,7 @@ func (d *Day) takeUsers(stored []part, otherHandovers map[string]bool) {
 	users := Day{}
 	for _, s := range stored {
 		cancelLevels(&users, stepOf(s.From+1)) // each file starts from 0
-		users.addSeries(s.day, s.day.userSeries(isTaken))
+		users.addSeries(s.day, takenSeries(s.day))
 		for _, p := range s.day.Visits {
 			group, age, pause := p.splitGroupCell()
 			if g := s.day.Groups[group]; isTaken(g.Cohort, g.Bot, g.Channel) {
@@ -49,13 +54,35 @@ func (d *Day) takeUsers(stored []part, otherHandovers map[string]bool) {
 		d.KnownSince = s.day.KnownSince
 		d.UsersSince = s.day.UsersSince
 	}
-	d.addSeries(&users, users.userSeries(isTaken))
+	d.addSeries(&users, takenSeries(&users))
 }
 
-// userSeries reports for each element of d.Series whether it counts users that the function selects.
-func (d *Day) userSeries(selects func(c session.Cohort, bot, channel string) bool) []bool {
+// hasMessagesPerUserOf reports whether the messages per user add up as in the stored days. Only the number of their users can then differ.
+func (d *Day) hasMessagesPerUserOf(stored []part) bool {
+	sums := func(days ...*Day) map[string]int64 {
+		bySeriesAndStep := map[string]int64{}
+		for _, day := range days {
+			isSelected := day.seriesOf([]*metric.Def{collectors.UserMessages})
+			for _, p := range day.Changes {
+				if series, field := p.Series(); isSelected[series] && field == whole {
+					bySeriesAndStep[fmt.Sprint(day.Series[series], " ", p.Step)] += p.N
+				}
+			}
+		}
+		return bySeriesAndStep
+	}
+	var storedDays []*Day
+	for _, s := range stored {
+		storedDays = append(storedDays, s.day)
+	}
+	return maps.Equal(sums(d), sums(storedDays...))
+}
+
+// userSeries reports for each element of d.Series whether it counts users that the function selects, or optionally their messages.
+func (d *Day) userSeries(selects func(c session.Cohort, bot, channel string) bool, withMessages bool) []bool {
 	isSelected := make([]bool, len(d.Series))
 	for i, series := range d.Series {
+		isSelected[i] = withMessages && metricOf(series) == collectors.UserMessages.Name
 		if cohort, ok := cohortOfMetric()[metricOf(series)]; ok {
 			_, labels := SplitSeries(series)
 			isSelected[i] = len(labels) >= 2 && selects(cohort, labels[0], labels[1])

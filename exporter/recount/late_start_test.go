@@ -389,3 +389,18 @@ func TestLongConversationsOutlastAnEditOfTheMapping(t *testing.T) {
 		})
 	}
 }
+
+// The first message of day 7 belongs to the remembered phone, whereas a replay would give it to the desktop.
+func TestMessagesPerUserStayIfAnEarlierDeviceHasExpired(t *testing.T) {
+	t.Parallel()
+	s := dailyChats(9)
+	s.add(1.2, "regular", "message.user", `,"device":"phone"`)
+	s.add(7.2, "regular", "message.user", "")
+	s.add(7.21, "regular", "message.user", `,"device":"desktop"`)
+	b := startBroker(t, s.sorted())
+	e := b.serve(t.TempDir(), withMapping(t, "."))
+	days := e.days()
+	b.purge("", 2)
+	require.Equal(t, 3, e.recount(automatic).ReplacedDays)
+	requireSameDays(t, days, e.days())
+}
