@@ -197,7 +197,10 @@ global: {scrape_interval: 1s}
 until query <<< 'bot_exporter_ready == 1' | grep value; do sleep 0.1; done
 `
 	script += blocks.startReceiver + blocks.sendEvent + awaitUserMessage + publishToNATS
-	script += strings.Replace(awaitUserMessage, " 1$", " 2$", 1) + sendCompleteChat
+	script += strings.Replace(awaitUserMessage, " 1$", " 2$", 1)
+	// The containment rate depends on whether Prometheus has seen the chat while it was open.
+	script += "until query <<< 'bot_chats_open == 1' | grep shop; do sleep 0.1; done\n"
+	script += sendCompleteChat
 	script += `until query <<< 'sum by (job, bot) (sum_over_time(bot_chats_outcome_total[1h])) >= 3' | grep shop; do sleep 0.1; done
 curl -sS http://127.0.0.1:9090/api/v1/rules | grep -oE '"name":"Bot[A-Za-z]*"|bot-[a-z]*\.yml|https?://[^/]*/d/' | sort -u
 nats stream info BOT_EVENTS --json | grep max_age
@@ -212,7 +215,7 @@ grep '"title": "Bot overview"' ."$(sed -n 's/^ *path: //p' etc/grafana/provision
 `
 
 	out := pasted(t, script)
-	assert.Regexp(t, `Containment rate: .*"result":\[\]`, out, "the rate has no value until a chat has been contained")
+	assert.Regexp(t, `Containment rate: .*"result":\[\]`, out, "the rate has no value while a new bot's open chats distort it")
 	for title, want := range tiles {
 		assert.InDelta(t, want, printedValue(t, out, title), 1e-9, title)
 	}
