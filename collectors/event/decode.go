@@ -2,6 +2,7 @@ package event
 
 import (
 	"slices"
+	"time"
 )
 
 // Config configures a Decoder. The zero value selects the defaults.
@@ -9,6 +10,8 @@ type Config struct {
 	TypePrefix string // prefix of the CloudEvents type, as in bot.chat.started; "bot." if empty
 	MaxSize    int    // maximum payload size in bytes; 64 KiB if not positive
 	Mapped     bool   // the events come from a mapping, so they may lack the fields that they can inherit
+
+	Zone *time.Location // the zone besides UTC that a mapped time without a zone can be in; may be nil
 }
 
 // Default values for Config.

@@ -45,5 +45,6 @@ func (c Config) InheritFrom(fingerprint string) Config {
 		}
 	}
 	c.Mapping = cmp.Or(c.Mapping, previous.Mapping)
+	c.Events.Zone = previous.Events.Zone // A report in another zone does not change what the bots' times mean.
 	return c
 }

@@ -80,3 +80,15 @@ func TestLatestChangesAreKept(t *testing.T) {
 	require.Len(t, changes, maxChanges)
 	require.Equal(t, "from message 40 on: limits.bots: 139 -> 140", changes[maxChanges-1])
 }
+
+func TestMappedTimesKeepTheZoneOfTheExporter(t *testing.T) {
+	exporter := Defaults()
+	require.NoError(t, exporter.Set("time.zone", "America/New_York"))
+	require.Equal(t, "America/New_York", Defaults().WithFingerprint(exporter.Fingerprint()).Events.Zone.String())
+
+	report := Defaults()
+	require.NoError(t, report.Set("time.zone", "Asia/Tokyo"))
+	report = report.InheritFrom(exporter.Fingerprint())
+	require.Equal(t, "Asia/Tokyo", report.KPIs.Session.Location.String())
+	require.Equal(t, "America/New_York", report.Events.Zone.String())
+}

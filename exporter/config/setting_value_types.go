@@ -296,7 +296,8 @@ func formatDuration(d time.Duration) string {
 	return model.Duration(d).String()
 }
 
-type zoneField struct{ p **time.Location }
+// zoneField sets the zone of the KPIs, and the zone of mapped times.
+type zoneField struct{ p, mapped **time.Location }
 
 func (f zoneField) decode(n *yaml.Node) bool {
 	z, err := configfile.Zone(n.Value, time.LoadLocation)
@@ -304,11 +305,12 @@ func (f zoneField) decode(n *yaml.Node) bool {
 		return false
 	}
 	*f.p = z
+	*f.mapped = z
 	return true
 }
 func (f zoneField) expected() string { return "an IANA time zone such as Europe/Rome" }
 func (f zoneField) yaml() string     { return f.String() }
 func (f zoneField) String() string   { return (*f.p).String() }
 func (f zoneField) parse(s string) bool {
-	return parseAs(f.p, s, time.LoadLocation)
+	return parseAs(f.p, s, time.LoadLocation) && parseAs(f.mapped, s, time.LoadLocation)
 }

@@ -8,10 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
 // fieldTypes has the type of each field by its name. Fields that share a name also share their JSON type.
@@ -154,30 +152,4 @@ func appendUnchanged(dst []byte, value any) []byte {
 func appendString(dst []byte, text string) []byte {
 	dst, _ = jsontext.AppendQuote(dst, text) // The error only says that invalid UTF-8 was replaced.
 	return dst
-}
-
-// parseTime reads a Unix time, or a date with a time of day. It refuses placeholders such as 0, and dates such as 03/04/2026 whose order
-// is unknown.
-func parseTime(value any, zones *timetext.Resolver) (time.Time, bool) {
-	text, ok := scalarText(value)
-	if !ok {
-		return time.Time{}, false
-	}
-	text = strings.TrimSpace(text)
-	if number, ok := timetext.ScanNumber(text); ok {
-		if t, _, ok := number.Unix(); ok {
-			return t, true
-		}
-	}
-	stamp, ok := timetext.Scan(text)
-	if !ok || !stamp.HasClock {
-		return time.Time{}, false
-	}
-	order := timetext.Unknown
-	if stamp.Dotted {
-		order = timetext.DayFirst
-	}
-	t, result := zones.Resolve(&stamp, order)
-	hasInstant := result != timetext.NoSuchDate && result != timetext.UnknownZone
-	return t, hasInstant && t.Unix() >= timetext.MinUnix && t.Unix() < timetext.MaxUnix
 }

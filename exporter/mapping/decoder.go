@@ -87,6 +87,14 @@ func (d *Decoder) KindsOf(m *stream.Message) (kinds stream.Kinds) {
 	return kinds
 }
 
+// ZoneWarnings is like [Translator.ZoneWarnings].
+func (d *Decoder) ZoneWarnings() []string {
+	if d.translator == nil {
+		return nil
+	}
+	return d.translator.ZoneWarnings()
+}
+
 func (d *Decoder) decodeEvent(header map[string][]string, payload []byte) {
 	result := d.add()
 	if err := d.events.Decode(header, payload, &result.Event); err != nil {

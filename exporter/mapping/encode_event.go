@@ -29,8 +29,8 @@ type encoder struct {
 	names      []string // scratch space
 }
 
-func newEncoder(typePrefix string) encoder {
-	return encoder{typePrefix: typePrefix, times: timetext.NewResolver(time.UTC)}
+func newEncoder(typePrefix string, zone *time.Location) encoder {
+	return encoder{typePrefix: typePrefix, times: timetext.NewResolver(zone)}
 }
 
 // encode appends an output to e.text. The argument index is the number of earlier outputs for the message.
@@ -49,7 +49,14 @@ func (e *encoder) encode(fields map[string]any, m *stream.Message, index int) (o
 	out.HasOwnID = !isAbsent(fields["id"])
 	e.appendType(fields["type"])
 	if value := fields["time"]; !isAbsent(value) {
-		out.UnreadableTime = !e.appendTime(value)
+		if t, ok := parseTime(value, e.times); ok {
+			e.text = append(e.text, `,"time":"`...)
+			out.time = t
+			out.timeOffset = len(e.text) - start
+			e.text = append(appendTime(e.text, t.utc), '"')
+		} else {
+			out.UnreadableTime = true
+		}
 	}
 	e.appendField(event.VersionAttribute, fields[event.VersionAttribute])
 	e.text = append(e.text, `,"data":{`...)
@@ -104,17 +111,6 @@ func (e *encoder) appendType(value any) {
 	}
 	e.text = append(e.text, `,"type":`...)
 	e.text = appendString(e.text, e.typePrefix+strings.TrimPrefix(name, event.DefaultTypePrefix))
-}
-
-// appendTime appends the time attribute, and reports whether the value is a time.
-func (e *encoder) appendTime(value any) bool {
-	t, ok := parseTime(value, e.times)
-	if ok {
-		e.text = append(e.text, `,"time":"`...)
-		e.text = t.UTC().AppendFormat(e.text, time.RFC3339Nano)
-		e.text = append(e.text, '"')
-	}
-	return ok
 }
 
 // appendData appends the members of the data object. It includes unknown fields, so that users get hints about misspelled names.

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/itchyny/gojq"
 
@@ -29,6 +30,8 @@ type Output struct {
 	alias          string   // see event.Event
 	inTranscript   bool     // see event.Event
 	chat, kind     string   // the fields chat and type
+	time           readings
+	timeOffset     int // where the text of the time begins in Payload
 }
 
 // Complete gives the event that was decoded from the payload the ID by which it is deduplicated, and the fields that the schema lacks.
@@ -54,12 +57,16 @@ type Translator struct {
 	start   int // where the events of the current message begin in encoder.text
 
 	subject, header any // the variables for the current message
+
+	zone       *time.Location
+	assumedUTC bool // a message without a stored time had an ambiguous time
 }
 
 // NewTranslator returns a Translator whose events have the type prefix of cfg.
 func NewTranslator(p *Program, cfg event.Config) *Translator {
 	prefix := cmp.Or(cfg.TypePrefix, event.DefaultTypePrefix)
-	return &Translator{program: p, jq: newInterpreter(mustParse(p.text)), encoder: newEncoder(prefix)}
+	zone := cmp.Or(cfg.Zone, time.UTC)
+	return &Translator{program: p, jq: newInterpreter(mustParse(p.text)), encoder: newEncoder(prefix, zone), zone: zone}
 }
 
 // Reset lets the Translator reuse the memory of all payloads that it has returned.
@@ -78,6 +85,7 @@ func (t *Translator) Translate(m *stream.Message) []Output {
 		t.encoder.text = t.encoder.text[:t.start]
 		t.outputs = append(t.outputs[:0], Output{Failure: failure})
 	}
+	t.chooseZone(m.Time)
 	markTranscripts(t.outputs)
 	return t.outputs
 }

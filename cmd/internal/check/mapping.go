@@ -130,6 +130,11 @@ func (c *checker) checkForeign(where position, m *stream.Message) {
 	t.mistakes.add(m, hasTime, hasIDs)
 }
 
+// warnings returns the problems that no single event reveals.
+func (t *mappingTrial) warnings() []string {
+	return append(t.mistakes.warnings(), t.translator.ZoneWarnings()...)
+}
+
 func isIDHint(f lint.Finding) bool { return f.Field == "id" && f.Reason == 0 }
 
 // addFailure describes a failure. Unlike the exporter, it shows the value that was passed to error, because whoever runs the command

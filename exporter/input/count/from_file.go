@@ -72,9 +72,10 @@ func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, ord
 		}
 	}
 	var clock eventfile.Clock
+	decoder := mapping.NewDecoder(cfg.Mapping, cfg.Events)
 	decode := func(f func(*eventfile.Decoded) error) error {
 		if cfg.Mapping != nil {
-			return eventfile.DecodeMapped(in, mapping.NewDecoder(cfg.Mapping, cfg.Events), &clock, f)
+			return eventfile.DecodeMapped(in, decoder, &clock, f)
 		}
 		return eventfile.Decode(in, event.NewDecoder(cfg.Events), &clock, f)
 	}
@@ -102,6 +103,7 @@ func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, ord
 		result.Warnings = clock.Warnings()
 	}
 	result.Warnings = append(result.Warnings, applied.warnings()...)
+	result.Warnings = append(result.Warnings, decoder.ZoneWarnings()...)
 	return result, nil
 }
 

@@ -67,6 +67,13 @@ func (r *Resolver) Resolve(s *Stamp, order Order) (time.Time, Result) {
 	return time.Unix(wall-int64(offset), int64(s.Clock%time.Second)), result
 }
 
+// SecondOccurrence returns the other instant of a Repeated time without a zone.
+func (r *Resolver) SecondOccurrence(first time.Time) time.Time {
+	_, before := first.In(r.home.location).Zone()
+	_, after := first.Add(day * time.Second).In(r.home.location).Zone()
+	return first.Add(time.Duration(before-after) * time.Second)
+}
+
 // offset returns the offset from UTC of s. The argument wall is the local time of s in seconds since 1970.
 func (r *Resolver) offset(s *Stamp, wall int64) (int, Result) {
 	switch {
