@@ -10,8 +10,9 @@ metadata:
   name: bot-exporter-report
   labels: {app.kubernetes.io/name: bot-exporter-report}
 spec:
-  schedule: "0 6 * * 1"
-  timeZone: Europe/Rome
+  # At this time, the week has ended in every time zone.
+  schedule: "0 12 * * 1"
+  timeZone: Etc/UTC
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
@@ -32,13 +33,13 @@ spec:
           initContainers:
             - name: page
               image: &image ghcr.io/bot-exporter/bot-exporter:0.13.0-dev
-              args: [report, --prometheus.url=http://prometheus:9090, --time.zone=Europe/Rome, --format=html, --output=/report/week.html]
+              args: [report, --prometheus.url=http://prometheus:9090, &zone --time.zone=Europe/Rome, --format=html, --output=/report/week.html]
               volumeMounts: &mounts [{name: report, mountPath: /report}]
               securityContext: &security {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
               resources: &resources {requests: {cpu: 50m, memory: 64Mi}, limits: {memory: 256Mi}}
             - name: table
               image: *image
-              args: [report, --prometheus.url=http://prometheus:9090, --time.zone=Europe/Rome, --format=csv, "--by=day,bot,channel", --output=/report/week.csv]
+              args: [report, --prometheus.url=http://prometheus:9090, *zone, --format=csv, "--by=day,bot,channel", --output=/report/week.csv]
               volumeMounts: *mounts
               securityContext: *security
               resources: *resources
