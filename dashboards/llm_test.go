@@ -122,7 +122,7 @@ func TestToolChartHasOneLineAndOneLegendEntryForEachTool(t *testing.T) {
 		if settings["custom.hideFrom"] == nil {
 			legend = append(legend, *q.LegendFormat)
 		}
-		characters += len(q.Expr)
+		characters += queryLength(q.Expr)
 	}
 	require.Equal(t, []string{"{{bot}} {{tool}}", thresholdLine}, lines)
 	require.Equal(t, []string{"{{bot}} {{tool}}"}, legend)

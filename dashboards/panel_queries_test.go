@@ -24,6 +24,11 @@ import (
 // view is a time range of one day.
 var view = View{Range: 24 * time.Hour, Step: 5 * time.Minute}
 
+// queryLength returns the length of a query without the aggregations that count replicas once.
+func queryLength(query string) int {
+	return len(query) - len("max without (instance, pod) ()")*strings.Count(query, "max without (instance, pod) (")
+}
+
 // forEachQuery calls check for every query of every panel.
 func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheus.Dataquery)) {
 	t.Helper()
@@ -46,41 +51,41 @@ func TestQueriesAreShort(t *testing.T) {
 	const perLateAnswers = 130  // a count of missed handovers subtracts the late answers
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		if strings.Contains(where, "/Firing alerts/") { // most of this query finds the likely cause, and the time range of each link
-			require.LessOrEqual(t, len(q.Expr), 1618, where)
+			require.LessOrEqual(t, queryLength(q.Expr), 1618, where)
 			return
 		}
 		if *q.LegendFormat == "above usual" { // this query has three counters in two periods, and looks for an incident
-			require.LessOrEqual(t, len(q.Expr), 1300, where)
+			require.LessOrEqual(t, queryLength(q.Expr), 1300, where)
 			return
 		}
 		if strings.Contains(where, "/Alert history") { // these queries also build their links
-			require.LessOrEqual(t, len(q.Expr), 450, where)
+			require.LessOrEqual(t, queryLength(q.Expr), 450, where)
 			return
 		}
 		if *q.LegendFormat == badDayLine { // this query has five counters, and looks for an incident and its recovery
-			require.LessOrEqual(t, len(q.Expr), 1300+perSenderFilter*strings.Count(q.Expr, " on (bot) "), where)
+			require.LessOrEqual(t, queryLength(q.Expr), 1300+perSenderFilter*strings.Count(q.Expr, " on (bot) "), where)
 			return
 		}
 		if strings.HasSuffix(*q.LegendFormat, peakLine) { // these queries have four counters
-			require.LessOrEqual(t, len(q.Expr), 2*400+perSenderFilter*strings.Count(q.Expr, "proactive"), where)
+			require.LessOrEqual(t, queryLength(q.Expr), 2*400+perSenderFilter*strings.Count(q.Expr, "proactive"), where)
 			return
 		}
 		if strings.Contains(q.Expr, promql.End) && strings.Contains(q.Expr, "kpi=") { // these queries also look for an incident
-			require.LessOrEqual(t, len(q.Expr), 1000+perSenderFilter*strings.Count(q.Expr, "proactive"), where)
+			require.LessOrEqual(t, queryLength(q.Expr), 1000+perSenderFilter*strings.Count(q.Expr, "proactive"), where)
 			return
 		}
 		isErrorDot := strings.HasPrefix(*q.LegendFormat, latestPoint+", {{bot}}")
 		isSampledQuantile := strings.Contains(q.Expr, ":$__interval]") && *q.Instant
 		isSegmentScore := strings.Contains(q.Expr, collectors.SegmentCSATChanges.Name)
 		if *q.LegendFormat == topLegend || isErrorDot || isSampledQuantile || isSegmentScore { // these have three or more counters
-			require.LessOrEqual(t, len(q.Expr), 700, where)
+			require.LessOrEqual(t, queryLength(q.Expr), 700, where)
 			return
 		}
 		value, _, _ := strings.Cut(q.Expr, "\nand on () last_over_time(") // the check for a complete earlier period is on its own line
 		limit := 400 + perSenderFilter*strings.Count(value, " on (bot) ") + perBucket*strings.Count(value, ",le=~")
 		limit += perLateAnswers * strings.Count(value, "bot_handover_late_total")
 		limit += perOpenChats * strings.Count(value, "delta(bot_chats_open")
-		require.LessOrEqual(t, len(value), limit, where)
+		require.LessOrEqual(t, queryLength(value), limit, where)
 	})
 }
 
@@ -227,6 +232,7 @@ func TestEveryReportedNumberIsShown(t *testing.T) {
 	forEachQuery(t, Defaults(), func(_ string, q prometheus.Dataquery) { panels.WriteString(plain.ReplaceAllString(q.Expr, "") + ";") })
 	scope := promql.Dashboard()
 	scope.UserWindow = string(userWindow)
+	scope.Replicas = Defaults().Rules.ReplicaLabels()
 	hidden := slices.Concat(slices.Collect(maps.Values(shownDifferently))...)
 	for _, m := range collectors.Catalog() {
 		for _, k := range m.KPIs {

@@ -244,9 +244,6 @@ func testUpgrade(t *testing.T, program, released string) (repeat bool) {
 	for _, job := range jobs {
 		cfg := dashboards.Defaults()
 		cfg.Selector = `job="` + job + `"`
-		if job == "replicas" {
-			cfg.Rules.Replicas = []string{"instance"}
-		}
 		asked := 0
 		ask := func(what, expr string, at time.Time, view, others dashboards.View, last time.Time) {
 			t.Helper()

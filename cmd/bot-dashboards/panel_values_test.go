@@ -34,7 +34,6 @@ func TestPanelValuesMatchGoldenFile(t *testing.T) {
 	requireIncreasesMatchTotals(t, past, expected, end)
 	addEarlierChats(past)
 	cfg := dashboards.Defaults()
-	cfg.Rules.Replicas = []string{"instance"}
 	records, alerts, err := rules.Rules(cfg.Rules)
 	require.NoError(t, err)
 	for _, a := range alerts {

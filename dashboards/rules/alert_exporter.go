@@ -123,8 +123,8 @@ func exporterAlerts() []alertSpec {
 				"add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.",
 			Meaning: "KPIs are too high, because several targets count the same events and the rules and dashboards add " +
 				"up their values.",
-			Threshold: "targets of one installation and partition have the same first event, or differ only in `instance` and `pod`. " +
-				"Targets that `replica_labels` merges count as one",
+			Threshold: "targets of one installation and partition have the same first event, and differ in a label other than " +
+				"`instance`, `pod` and the `replica_labels`",
 		}),
 		singleRule("BotCountedAnew", Recent{
 			Common: Common{Severity: warning}, Lookback: day,
@@ -314,13 +314,7 @@ func countedTwice(sel selection, _ Common) promql.Expr {
 		perStream = sel.perInstallation()
 	}
 	firstEvents := sel.scope.Of(self.FirstEvent).LastOverTime(scrapeGapTolerance.window()).Where(">", 0)
-	sameStart := firstEvents.MostEqual(perStream...).Where(">", 1)
-	if len(sel.scope.Replicas) > 0 {
-		return sameStart
-	}
-	// A replica that was added later can have another first event.
-	sameLabels := sel.last(self.Ready).Without("count", promql.Instance, promql.Pod).Where(">", 1)
-	return sameLabels.Or(sameStart.Unless(sameLabels, sel.perInstallation()...))
+	return firstEvents.MostEqual(perStream...).Where(">", 1)
 }
 
 // seriesMissing adds the rules of BotSeriesNearLimit, which warn that series will be or are missing from Prometheus.

@@ -66,12 +66,10 @@ func TestLearnedRuleIsOneComparison(t *testing.T) {
 	const gauges = `(bot_incident_worsening_deviation\{[^{}]+\}\sor )?bot_baseline_deviation\{[^{}]+\}`
 	const current = `max by \([a-z, ]+\) \(` + gauges + `\)`
 	const comparison = `^\(` + current + `\sor last_over_time\(` + current + `\[6h:1m\]\)\) >= 1$`
-	cfg := Defaults()
-	cfg.Replicas = []string{"instance"}
-	rules := slices.DeleteFunc(append(AlertRules(Defaults()), AlertRules(cfg)...), func(a *Alert) bool {
+	rules := slices.DeleteFunc(AlertRules(Defaults()), func(a *Alert) bool {
 		return a.Labels[alertBaseline.Name] != learned
 	})
-	require.Len(t, rules, 2*14)
+	require.Len(t, rules, 14)
 	for _, a := range rules {
 		assert.Regexp(t, comparison, a.expr)
 		awaitsLateEvents := a.Name == "BotEventsMissing" || a.Name == "BotTrafficStopped"
@@ -112,10 +110,8 @@ func TestLearnedRuleTakesTheMaximumOverReplicasAndPartitions(t *testing.T) {
 		{1.5, 0, "sensitivity: low", "warning"},
 	} {
 		h := firingCase{interval: "1m", series: fmt.Sprintf(series, c.a, c.b)}.history(t)
-		for _, replicas := range []string{"", "replica_labels: [instance]"} {
-			rules := rulesNamed(t, "BotFallbackRateHigh", forAllBots("BotFallbackRateHigh", c.settings)+replicas)
-			assert.Equal(t, c.want, h.notifications(t, rules, 0, 5*minute, minute), c)
-		}
+		rules := rulesNamed(t, "BotFallbackRateHigh", forAllBots("BotFallbackRateHigh", c.settings))
+		assert.Equal(t, c.want, h.notifications(t, rules, 0, 5*minute, minute), c)
 	}
 }
 

@@ -51,9 +51,7 @@ func TestCSATLowCountsTheLatestRatings(t *testing.T) {
 			"bot_csat_points 42e3+42x200 0+42x200", ""},
 	} {
 		h := firingCase{interval: "1h", series: c.series}.history(t)
-		for _, replicas := range []string{"{}", "replica_labels: [instance]"} {
-			require.Equal(t, c.want, h.notifications(t, rulesNamed(t, "BotCSATLow", replicas), 0, 400*hour, hour), name)
-		}
+		require.Equal(t, c.want, h.notifications(t, rulesNamed(t, "BotCSATLow", "{}"), 0, 400*hour, hour), name)
 	}
 }
 

@@ -30,13 +30,13 @@ func TestSummaryAndLinkStateTheFactsOfTheIncident(t *testing.T) {
 	rise := incidentGauges(up, 14400, 120, 41, 15.2)
 	another := incidentGauges(up+`,instance="b"`, 15000, 100, 30, 12)
 	closed := incidentGauges(up+`,instance="c"`, 0, 0, 0, 0)
+	partitions := strings.ReplaceAll(another+closed, "instance=", "partition=")
 	fall := incidentGauges(down, 14400, 300, 0, 30)
 	for name, c := range map[string]struct{ alert, config, series, summary, link string }{
 		"a rate":     {handoverAlert, "{}", rise + fall, "41 of 120 chats had a handover" + since + "15 are usual.", link},
 		"a fall":     {fellAlert, "{}", rise + fall, "0 of 300 chats had a handover" + since + "30 are usual.", link},
-		"partitions": {handoverAlert, "{}", rise + another + closed, "71 of 220 chats had a handover" + since + "27 are usual.", link},
-		"replicas": {handoverAlert, "replica_labels: [instance]", rise + another + closed,
-			"41 of 120 chats had a handover" + since + "15 are usual.", link},
+		"partitions": {handoverAlert, "{}", rise + partitions, "71 of 220 chats had a handover" + since + "27 are usual.", link},
+		"replicas":   {handoverAlert, "{}", rise + another + closed, "41 of 120 chats had a handover" + since + "15 are usual.", link},
 		"a tool": {"BotToolErrorsHigh", "{}", incidentGauges(tool, 14400, 20, 9, 1) + incidentGauges(`kpi="tool_errors",tool="b"`, 9, 9, 9, 9),
 			"9 of 20 calls failed" + since + "1 is usual.", "&from=3600000&var-incident=tool_errors&to=now"},
 		"ratings": {"BotCSATDropped", "{}", incidentGauges(`kpi="csat"`, 14400, 40, 110, 168),

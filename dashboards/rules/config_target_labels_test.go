@@ -106,7 +106,7 @@ func TestAlertsOnTargetsFireForTheRightNamespaces(t *testing.T) {
 		"Prometheus pair":    {"BotCountedTwice", "{}", pair, []string{"a"}},
 		"partly merged pair": {"BotCountedTwice", "replica_labels: [instance]", pair, []string{"a"}},
 		"merged pair":        {"BotCountedTwice", "replica_labels: [replica]", pair, nil},
-		"replicas":           {"BotCountedTwice", "{}", exporter(a+`,x="1",pod="0"`, 5, 1) + exporter(a+`,x="1",pod="1"`, 5, 1), []string{"a"}},
+		"replicas":           {"BotCountedTwice", "{}", exporter(a+`,x="1",pod="0"`, 5, 1) + exporter(a+`,x="1",pod="1"`, 5, 1), nil},
 		"separate copies":    {"BotCountedTwice", "{}", exporter(a, 5, 1) + exporter(b, 5, 1), nil},
 		"other streams":      {"BotCountedTwice", "{}", exporter(`team="x"`, 5, 1) + exporter(`team="y"`, 6, 1), nil},
 		"empty streams":      {"BotCountedTwice", "{}", exporter(`team="x"`, 0, 1) + exporter(`team="y"`, 0, 1), nil},

@@ -13,8 +13,8 @@ import (
 )
 
 func TestRuleFilesHaveShortLinesAndTheSummaryFirst(t *testing.T) {
-	withReplicas := Defaults() // as in the Helm chart
-	withReplicas.Replicas = []string{"instance"}
+	withReplicas := Defaults()
+	withReplicas.Replicas = []string{"node"}
 	for _, cfg := range testutil.Sample(1, []Config{Defaults(), withReplicas}) {
 		files, err := Generate(cfg)
 		require.NoError(t, err)

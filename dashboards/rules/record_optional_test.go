@@ -95,7 +95,7 @@ func TestNothingShippedNeedsOptionalRecordingRules(t *testing.T) {
 func shippedTexts(t *testing.T) map[string]string {
 	t.Helper()
 	definitions := []string{
-		"deploy/helm/bot-exporter/files/prometheusrule-replicas.yaml",
+		"deploy/helm/bot-exporter/files/prometheusrule.yaml",
 		"deploy/docs/reference/alerts.md",
 	}
 	repository := os.DirFS(path.Dir(deploy))

@@ -27,7 +27,7 @@ func TestFilesAreCurrent(t *testing.T) {
 func TestReplicasAreMerged(t *testing.T) {
 	files := contents(t, files) // TestFilesAreCurrent compares them with the generator's output
 	require.Greater(t, len(files), 15)
-	require.NotEmpty(t, files["prometheusrule-replicas.yaml"])
+	require.NotEmpty(t, files["prometheusrule.yaml"])
 	for name, text := range files {
 		merged := strings.Count(text, "max without (instance, pod) (increase(")
 		merged += strings.Count(text, "avg without (instance, pod) (increase(bot_baseline_")

@@ -26,23 +26,19 @@ func main() {
 }
 
 // run writes the chart's dashboards and rules to the given directory, replacing its contents.
-//
-// The rules deduplicate replicas even for an installation with one replica, because other
-// installations in the same Prometheus write the same series. The dashboards are minified to keep
-// the Helm release below the size that Kubernetes can store.
+// The dashboards are minified to keep the Helm release below the size that Kubernetes can store.
 func run(to string) error {
 	cfg := dashboards.Defaults()
-	cfg.Rules.Replicas = []string{"instance"}
 	cfg.Rules.OptionalRecords = true // the chart cuts them off unless the user asks for them
 	boards, err := dashboards.Generate(cfg)
 	if err != nil {
 		return err
 	}
-	merged, err := rules.Generate(cfg.Rules)
+	ruleFiles, err := rules.Generate(cfg.Rules)
 	if err != nil {
 		return err
 	}
-	files := map[string][]byte{"prometheusrule-replicas.yaml": merged["kubernetes/prometheusrule.yaml"]}
+	files := map[string][]byte{"prometheusrule.yaml": ruleFiles["kubernetes/prometheusrule.yaml"]}
 	for path, b := range boards {
 		if name, ok := strings.CutPrefix(path, "grafana/dashboards/"); ok {
 			var compact bytes.Buffer

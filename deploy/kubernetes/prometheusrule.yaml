@@ -36,9 +36,9 @@ spec:
               {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-              {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $count := printf `sum(bot_incident_observed{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
+              {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
               {{- $count }} of {{ $total }} chats had a handover since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} usual
               {{- else }}the chat handover rate is higher than usual{{ end }}.
               {{- with printf `bot_incident_cause_info{%s}` $subject | query }}
@@ -63,12 +63,12 @@ spec:
           expr: |-
             (
               (
-                sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
-                > 0.2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) + 15
+                sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1h])))
+                > 0.2 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) + 15
               )
-              / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50) > 0.3
-              or sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1d]))
-              / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50) > 0.3
+              / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) >= 50) > 0.3
+              or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1d])))
+              / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) >= 50) > 0.3
             )
             unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="handover"}[1d]) == 0
           for: 10m
@@ -104,9 +104,9 @@ spec:
               {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="down"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
               Bot {{ $labels.bot }} on {{ $labels.channel }}:
               {{ range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-              {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $count := printf `sum(bot_incident_observed{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
+              {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
               {{- $count }} of {{ $total }} chats had a handover since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} usual
               {{- else }}handovers have almost stopped{{ end }}.
             description: >-
@@ -127,22 +127,22 @@ spec:
           expr: |-
             histogram_quantile(
               0.75, sum by (cluster, namespace, job, bot, channel, le) (
-                increase(bot_handover_wait_seconds_bucket[1h])
-                or -1 * label_replace(increase(bot_handover_late_total{wait="long"}[1h]), "le", "+Inf", "", "")
+                max without (instance, pod) (increase(bot_handover_wait_seconds_bucket[1h]))
+                or -1 * label_replace(max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[1h])), "le", "+Inf", "", "")
               )
             ) > 300
             and (
               sum by (cluster, namespace, job, bot, channel) (
-                increase(bot_handover_wait_seconds_count[1h])
-                or -1 * increase(bot_handover_late_total{wait="long"}[1h])
+                max without (instance, pod) (increase(bot_handover_wait_seconds_count[1h]))
+                or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[1h]))
               ) >= 20
               or histogram_quantile(
                 0.6, sum by (cluster, namespace, job, bot, channel, le) (
-                  increase(bot_handover_wait_seconds_bucket[4h])
-                  or -1 * label_replace(increase(bot_handover_late_total{wait="long"}[4h]), "le", "+Inf", "", "")
+                  max without (instance, pod) (increase(bot_handover_wait_seconds_bucket[4h]))
+                  or -1 * label_replace(max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[4h])), "le", "+Inf", "", "")
                 )
               ) > 300
-              and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[4h])) >= 20
+              and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_requests_total{via="takeover"}[4h]))) >= 20
               unless on (cluster, namespace, job, bot, channel) avg_over_time(bot_threshold_applies{kpi="acceptances"}[4h]) < 0.5
             )
             unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="acceptances"}[1h]) == 0
@@ -167,26 +167,26 @@ spec:
         # The offsets check that agents were on duty within 90 minutes of this time yesterday and last week.
         - alert: BotHandoverWaitLong
           expr: |-
-            max by (cluster, namespace, job, bot, channel) (bot_handover_oldest_recent_wait_seconds) > 600
-            and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[30m])) >= 5
+            max by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_handover_oldest_recent_wait_seconds)) > 600
+            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_requests_total{via="takeover"}[30m]))) >= 5
             unless sum by (cluster, namespace, job, bot, channel) (
-              increase(bot_handover_wait_seconds_count[30m])
-              or -1 * increase(bot_handover_late_total{wait="long"}[30m])
+              max without (instance, pod) (increase(bot_handover_wait_seconds_count[30m]))
+              or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[30m]))
             ) > 0
             and sum by (cluster, namespace, job, bot, channel) (
-              increase(bot_handover_wait_seconds_count[6h])
-              or -1 * increase(bot_handover_late_total{wait="long"}[6h])
+              max without (instance, pod) (increase(bot_handover_wait_seconds_count[6h]))
+              or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[6h]))
             ) > 0
             and min_over_time(
               sum by (cluster, namespace, job, bot, channel) (
-                increase(bot_handover_wait_seconds_count[30m])
-                or -1 * increase(bot_handover_late_total{wait="long"}[30m])
+                max without (instance, pod) (increase(bot_handover_wait_seconds_count[30m]))
+                or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[30m]))
               )[3h:30m] offset 1350m
             ) > 0
             unless min_over_time(
               sum by (cluster, namespace, job, bot, channel) (
-                increase(bot_handover_wait_seconds_count[30m])
-                or -1 * increase(bot_handover_late_total{wait="long"}[30m])
+                max without (instance, pod) (increase(bot_handover_wait_seconds_count[30m]))
+                or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[30m]))
               )[3h:30m] offset 9990m
             ) == 0
           for: 2m
@@ -207,15 +207,27 @@ spec:
         # A help desk that works now is exempt if it missed the requests while it was closed, or has had an alert.
         - alert: BotHandoverUnanswered
           expr: |-
-            sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d]) or -1 * increase(bot_handover_late_total{wait="short"}[1d]))
+            sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_handover_unanswered_total[1d]))
+              or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="short"}[1d]))
+            )
             / (
-              sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]))
-              + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d]) or -1 * increase(bot_handover_late_total[1d])) >= 50
+              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[1d])))
+              + sum by (cluster, namespace, job, bot, channel) (
+                max without (instance, pod) (increase(bot_handover_unanswered_total[1d]))
+                or -1 * max without (instance, pod) (increase(bot_handover_late_total[1d]))
+              ) >= 50
             ) > 0.5
-            unless sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]) or -1 * increase(bot_handover_late_total{wait="short"}[6h]))
+            unless sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_handover_unanswered_total[6h]))
+              or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="short"}[6h]))
+            )
             / (
-              sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[6h]))
-              + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]) or -1 * increase(bot_handover_late_total[6h]))
+              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[6h])))
+              + sum by (cluster, namespace, job, bot, channel) (
+                max without (instance, pod) (increase(bot_handover_unanswered_total[6h]))
+                or -1 * max without (instance, pod) (increase(bot_handover_late_total[6h]))
+              )
             ) <= 0.5
             and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d)) > 0
             unless on (cluster, namespace, job, bot, channel) (
@@ -261,7 +273,7 @@ spec:
               {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="acceptances"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
               Bot {{ $labels.bot }} on {{ $labels.channel }}: hardly any handovers have been accepted
               {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-              {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f" }}
+              {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f" }}
               since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} are usual{{ end }}.
             description: >-
               Users who ask for a human agent are probably waiting in vain.
@@ -274,16 +286,16 @@ spec:
         # Fires if the bot has not responded for 10m.
         - alert: BotSilent
           expr: |-
-            sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[10m])) >= 20
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[10m]))) >= 20
             and (
-              sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[10m])) >= 3
-              or sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[10m]))
-              - sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[10m])) >= 20
+              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[10m]))) >= 3
+              or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[10m])))
+              - sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[10m]))) >= 20
             )
-            and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[10m])) == 0
-            and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
-            unless sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count[10m]))
-            > 0.5 * sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[10m]))
+            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[10m]))) == 0
+            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) > 0
+            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[10m])))
+            > 0.5 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[10m])))
           keep_firing_for: 10m
           labels:
             module: chats
@@ -301,16 +313,16 @@ spec:
         # Fires if the bot has not responded for 45m.
         - alert: BotSilent
           expr: |-
-            sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[45m])) >= 15
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[45m]))) >= 15
             and (
-              sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[45m])) >= 3
-              or sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[45m]))
-              - sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[45m])) >= 15
+              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[45m]))) >= 3
+              or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[45m])))
+              - sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[45m]))) >= 15
             )
-            and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[45m])) == 0
-            and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
-            unless sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count[45m]))
-            > 0.5 * sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[45m]))
+            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[45m]))) == 0
+            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) > 0
+            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[45m])))
+            > 0.5 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[45m])))
           keep_firing_for: 10m
           labels:
             module: chats
@@ -328,12 +340,12 @@ spec:
         # Fires if the bot has not responded for 1d.
         - alert: BotSilent
           expr: |-
-            sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) >= 5
-            and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 1
-            and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) == 0
-            and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[7d])) > 0
-            unless sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count[1d]))
-            > 0.5 * sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[1d]))
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1d]))) >= 5
+            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) >= 1
+            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) == 0
+            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[7d]))) > 0
+            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[1d])))
+            > 0.5 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[1d])))
           keep_firing_for: 10m
           labels:
             module: chats
@@ -351,8 +363,8 @@ spec:
         # Fires if the p90 response time in the last 10m is above 10s.
         - alert: BotAnswersSlow
           expr: |-
-            histogram_quantile(0.9, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_response_seconds_bucket{sender="bot"}[10m]))) > 10
-            and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[10m])) >= 30
+            histogram_quantile(0.9, sum by (cluster, namespace, job, bot, channel, le) (max without (instance, pod) (increase(bot_response_seconds_bucket{sender="bot"}[10m])))) > 10
+            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[10m]))) >= 30
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -389,9 +401,9 @@ spec:
               {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-              {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $count := printf `sum(bot_incident_observed{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
+              {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
               {{- $count }} of {{ $total }} bot messages were fallbacks since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} usual
               {{- else }}the fallback rate is higher than usual{{ end }}.
               {{- with printf `bot_incident_cause_info{%s}` $subject | query }}
@@ -414,8 +426,13 @@ spec:
         # The threshold does not apply to a detected incident, or if very few chats raise the rate.
         - alert: BotFallbackRateHigh
           expr: |-
-            sum by (cluster, namespace, job, bot, channel) (increase(bot_fallbacks_total[1h]))
-            / (sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h]) or -1 * increase(bot_proactive_messages_total[1h])) >= 100) > 0.2
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[1h])))
+            / (
+              sum by (cluster, namespace, job, bot, channel) (
+                max without (instance, pod) (increase(bot_messages_total{sender="bot"}[1h]))
+                or -1 * max without (instance, pod) (increase(bot_proactive_messages_total[1h]))
+              ) >= 100
+            ) > 0.2
             unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="fallback"}[1h]) == 0
             or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="fallback"}) > 0.17
             and on (cluster, namespace, job, bot, channel) (
@@ -456,9 +473,9 @@ spec:
               {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-              {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $count := printf `sum(bot_incident_observed{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
+              {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
               {{- $count }} of {{ $total }} engaged chats were abandoned since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} usual
               {{- else }}the abandonment rate is higher than usual{{ end }}.
               {{- with printf `bot_incident_cause_info{%s}` $subject | query }}
@@ -482,8 +499,8 @@ spec:
         # The threshold does not apply to a detected incident.
         - alert: BotChatsAbandoned
           expr: |-
-            sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h]))
-            / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) >= 60) > 0.3
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h])))
+            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h]))) >= 60) > 0.3
             unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="abandonment"}[6h]) == 0
             or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="abandonment"}) > 0.255
             and on (cluster, namespace, job, bot, channel) (
@@ -535,9 +552,9 @@ spec:
               $cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome -}}
               Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-              {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $count := printf `sum(bot_incident_observed{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
+              {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
               {{- $count }} of {{ $total }} engaged chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} since
               {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} usual{{ else }}the {{ if eq $labels.outcome "abandoned" }}abandonment
               {{- else }}escalation{{ end }} rate is higher than usual{{ end }}.
@@ -584,9 +601,9 @@ spec:
               {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-              {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $count := printf `sum(bot_incident_observed{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
+              {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
               {{- $count }} of {{ $total }} feedback ratings were negative since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} usual
               {{- else }}the negative feedback rate is higher than usual{{ end }}.
               {{- with printf `bot_incident_cause_info{%s}` $subject | query }}
@@ -609,8 +626,8 @@ spec:
         # The threshold does not apply to a detected incident, or if very few chats raise the rate.
         - alert: BotNegativeFeedbackHigh
           expr: |-
-            sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[1d]))
-            / (sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100) > 0.4
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating="negative"}[1d])))
+            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d]))) >= 100) > 0.4
             unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="negative_feedback"}[1d]) == 0
             or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="negative_feedback"}) > 0.34
             and on (cluster, namespace, job, bot, channel) (
@@ -640,10 +657,10 @@ spec:
         - alert: BotCSATLow
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (
-              delta(bot_csat_points[7d]) unless on (cluster, namespace, job, bot, channel) resets(bot_csat_score_count[7d]) > 0
-              or increase(bot_csat_score_sum[7d])
+              max without (instance, pod) (delta(bot_csat_points[7d])) unless on (cluster, namespace, job, bot, channel) resets(bot_csat_score_count[7d]) > 0
+              or max without (instance, pod) (increase(bot_csat_score_sum[7d]))
             )
-            / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50)
+            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d]))) >= 50)
             < (
               3.6 * group by (cluster, namespace, job, bot, channel) (
                 last_over_time(ALERTS{alertname="BotCSATLow",alertstate="firing"}[1h])
@@ -684,9 +701,11 @@ spec:
               {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-              {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $mean := printf `sum(bot_incident_observed{%s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }}
-              {{- $usual := printf `sum(bot_incident_expected{%s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }}
+              {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $mean := printf `sum(max without (instance, pod) (bot_incident_observed{%s})) / sum(max without (instance, pod) (bot_incident_observations{%[1]s}))`
+              $subject | query | first | value | printf "%.2f" }}
+              {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s})) / sum(max without (instance, pod) (bot_incident_observations{%[1]s}))`
+              $subject | query | first | value | printf "%.2f" }}
               {{- $total }} CSAT ratings averaged {{ $mean }} since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} is usual
               {{- else }}the average CSAT rating is lower than usual{{ end }}.
               {{- with printf `bot_incident_cause_info{%s}` $subject | query }}
@@ -709,12 +728,12 @@ spec:
         # The threshold does not apply once missing ratings have returned.
         - alert: BotCSATResponseCollapsed
           expr: |-
-            sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[1d]))
-            / sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[1d]))
-            < 0.5 * sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 1d))
-            / sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d))
-            and sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[1d])) >= 100
-            and sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d)) >= 100
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[1d])))
+            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_offered_total[1d])))
+            < 0.5 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h] offset 1d)))
+            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_offered_total[7d:1h] offset 1d)))
+            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_offered_total[1d]))) >= 100
+            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_offered_total[7d:1h] offset 1d))) >= 100
             unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="ratings"}[1d]) == 0
           for: 1h
           keep_firing_for: 10m
@@ -751,7 +770,7 @@ spec:
               {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="ratings"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
               Bot {{ $labels.bot }} on {{ $labels.channel }}: hardly any CSAT ratings have arrived
               {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-              {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f" }}
+              {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f" }}
               since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} are usual{{ end }}.
             description: >-
               Users can still chat, but they may not get the survey, or their ratings are lost.
@@ -768,8 +787,9 @@ spec:
             last_over_time(
               (
                 0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 480)
-                or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="busy"})
-                unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 8m
+                or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_silence_usual_hourly_messages{onset="busy"}))
+                unless on (cluster, namespace, job, bot, channel) max without (instance, pod) (bot_messages_total{sender="user"})
+                > max without (instance, pod) (bot_messages_total{sender="user"} offset 8m)
                 and on (cluster, namespace, job) bot_exporter_ready == 1
                 and on (cluster, namespace, job) bot_exporter_ready offset 8m == 1
               )[6h:1m]
@@ -797,8 +817,9 @@ spec:
             last_over_time(
               (
                 0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 3000)
-                or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="sudden"})
-                unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 50m
+                or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_silence_usual_hourly_messages{onset="sudden"}))
+                unless on (cluster, namespace, job, bot, channel) max without (instance, pod) (bot_messages_total{sender="user"})
+                > max without (instance, pod) (bot_messages_total{sender="user"} offset 50m)
                 and on (cluster, namespace, job) bot_exporter_ready == 1
                 and on (cluster, namespace, job) bot_exporter_ready offset 50m == 1
               )[6h:1m]
@@ -826,8 +847,9 @@ spec:
             last_over_time(
               (
                 0 * (min by (cluster, namespace, job, bot, channel) (bot_silence_seconds) < 10800)
-                or sum by (cluster, namespace, job, bot, channel) (bot_silence_usual_hourly_messages{onset="any"})
-                unless on (cluster, namespace, job, bot, channel) bot_messages_total{sender="user"} > bot_messages_total{sender="user"} offset 3h
+                or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_silence_usual_hourly_messages{onset="any"}))
+                unless on (cluster, namespace, job, bot, channel) max without (instance, pod) (bot_messages_total{sender="user"})
+                > max without (instance, pod) (bot_messages_total{sender="user"} offset 3h)
                 and on (cluster, namespace, job) bot_exporter_ready == 1
                 and on (cluster, namespace, job) bot_exporter_ready offset 3h == 1
               )[6h:1m]
@@ -854,8 +876,8 @@ spec:
           expr: |-
             count_over_time(
               (
-                sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d] offset 7d)) > 4
-                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) > 0
+                sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1d] offset 7d))) > 4
+                unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1d]))) > 0
               )[5d:1d]
             ) >= 3
             and last_over_time(min by (cluster, namespace, job, bot, channel) (bot_silence_seconds)[6h:1m]) >= 259200 < 604800
@@ -929,9 +951,9 @@ spec:
               {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-              {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $count := printf `sum(bot_incident_observed{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
+              {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
               {{- $count }} of {{ $total }} LLM calls failed since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} usual
               {{- else }}the LLM error rate is higher than usual{{ end }}.
             description: >-
@@ -939,8 +961,9 @@ spec:
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               {{- $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
               {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
-              {{- with printf `topk(1, sum by (model) (increase(bot_llm_calls_total{%s,error!=""}[3h])) - (sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h] offset 1d))
-              or 0 * sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h]))) > 0)` $subject | query }}
+              {{- with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%s,error!=""}[3h])))
+              - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h] offset 1d)))
+              or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h])))) > 0)` $subject | query }}
               {{- with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }}
               To find the cause, run: bot-exporter why BotModelErrorsHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"} > 0)`
@@ -956,10 +979,10 @@ spec:
         - alert: BotModelErrorsHigh
           expr: |-
             (
-              sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
-              / (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 50) > 0.1
-              or sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h]))
-              / (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50) > 0.1
+              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[15m])))
+              / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[15m]))) >= 50) > 0.1
+              or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[6h])))
+              / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[6h]))) >= 50) > 0.1
             )
             unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="llm_errors"}[6h]) == 0
             or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="llm_errors"}) > 0.085
@@ -980,8 +1003,9 @@ spec:
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               {{- $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
               {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
-              {{- with printf `topk(1, sum by (model) (increase(bot_llm_calls_total{%s,error!=""}[15m])) - (sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m] offset 1d))
-              or 0 * sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m]))) > 0)` $subject | query }}
+              {{- with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%s,error!=""}[15m])))
+              - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m] offset 1d)))
+              or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))) > 0)` $subject | query }}
               {{- with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }}
               To find the cause, run: bot-exporter why BotModelErrorsHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
               --from=6h
@@ -990,15 +1014,15 @@ spec:
         # Fires if the LLM cost in the last 1d is unusually high.
         - alert: BotModelCostHigh
           expr: |-
-            sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[1d]))
-            > 2 * sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[1d] offset 7d)) + 5
-            > 2 * sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[7d:1h] offset 1d))
+            sum by (cluster, namespace, job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[1d])))
+            > 2 * sum by (cluster, namespace, job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[1d] offset 7d))) + 5
+            > 2 * sum by (cluster, namespace, job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[7d:1h] offset 1d)))
             / ignoring (currency) group_left () (
-              sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[7d:1h] offset 1d))
-              / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) < 7
+              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[7d:1h] offset 1d)))
+              / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) < 7
               or 7 * group by (cluster, namespace, job, bot, channel) (bot_llm_calls_total)
             ) + 5
-            and ignoring (currency) sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[1d])) >= 100
+            and ignoring (currency) sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[1d]))) >= 100
           for: 30m
           keep_firing_for: 10m
           labels:
@@ -1011,8 +1035,9 @@ spec:
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
               {{- $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
               {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
-              {{- with printf `topk(1, sum by (model) (increase(bot_llm_cost_total{%s}[1d])) - (sum by (model) (increase(bot_llm_cost_total{%[1]s}[1d] offset 1d))
-              or 0 * sum by (model) (increase(bot_llm_cost_total{%[1]s}[1d]))) > 0)` $subject | query }}
+              {{- with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%s}[1d])))
+              - (sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d] offset 1d)))
+              or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d])))) > 0)` $subject | query }}
               {{- with . | first | label "model" }} Compared with yesterday, the cost increased most for the model "{{ . }}".{{ end }}{{ end }}
               To find the cause, run: bot-exporter why BotModelCostHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
               --from=2d
@@ -1037,7 +1062,7 @@ spec:
               {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_calls"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
               Bot {{ $labels.bot }} on {{ $labels.channel }}: hardly any LLM calls have been reported
               {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-              {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f" }}
+              {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f" }}
               since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} are usual{{ end }}.
             description: >-
               Users may be getting answers without the LLM. If the answers are normal, only its errors and costs go unreported.
@@ -1068,9 +1093,9 @@ spec:
               $cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool -}}
               Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-              {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $count := printf `sum(bot_incident_observed{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
+              {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
               {{- $count }} of {{ $total }} calls failed since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} usual
               {{- else }}the tool error rate is higher than usual{{ end }}.
             description: >-
@@ -1089,8 +1114,8 @@ spec:
         # The threshold does not apply to a detected incident, or if very few chats raise the rate.
         - alert: BotToolErrorsHigh
           expr: |-
-            sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1h]))
-            / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) >= 40) > 0.2
+            sum by (cluster, namespace, job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[1h])))
+            / (sum by (cluster, namespace, job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[1h]))) >= 40) > 0.2
             unless on (cluster, namespace, job, bot, channel, tool) last_over_time(bot_threshold_applies{kpi="tool_errors"}[1h]) == 0
             or max by (cluster, namespace, job, bot, channel, tool) (bot_recent_rate{kpi="tool_errors"}) > 0.17
             and on (cluster, namespace, job, bot, channel, tool) (
@@ -1117,13 +1142,13 @@ spec:
         # Fires if the guardrail block rate in the last 1h is unusually high.
         - alert: BotBlocksAboveLastWeek
           expr: |-
-            sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
-            / (sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[1h])) >= 100)
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[1h])))
+            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[1h]))) >= 100)
             > 2 * sum by (cluster, namespace, job, bot, channel) (
-              increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h)
-              or 0 * bot_guardrail_checks_total{result="blocked"}
+              max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h))
+              or 0 * max without (instance, pod) (bot_guardrail_checks_total{result="blocked"})
             )
-            / (sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) >= 100) + 0.05
+            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[7d:1h] offset 1h))) >= 100) + 0.05
             unless sum by (cluster, namespace, job, bot, channel) (
               2 * rate(bot_guardrail_checks_total{result="blocked"}[10m])
               - rate(bot_guardrail_checks_total{result="blocked"}[1h])
@@ -1173,9 +1198,11 @@ spec:
               $cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator -}}
               Evaluator {{ $labels.evaluator }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
               {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-              {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-              {{- $mean := printf `sum(bot_incident_observed{%s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }}
-              {{- $usual := printf `sum(bot_incident_expected{%s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }}
+              {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+              {{- $mean := printf `sum(max without (instance, pod) (bot_incident_observed{%s})) / sum(max without (instance, pod) (bot_incident_observations{%[1]s}))`
+              $subject | query | first | value | printf "%.2f" }}
+              {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s})) / sum(max without (instance, pod) (bot_incident_observations{%[1]s}))`
+              $subject | query | first | value | printf "%.2f" }}
               {{- $total }} scores averaged {{ $mean }} since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} is usual
               {{- else }}the average score is higher or lower than usual{{ end }}.
             description: >-
@@ -1197,8 +1224,8 @@ spec:
         # Fires if the p90 event delay in the last 15m is above 15m.
         - alert: BotEventsLate
           expr: |-
-            histogram_quantile(0.9, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_event_delay_seconds_bucket[15m]))) > 900
-            and sum by (cluster, namespace, job, bot, channel) (increase(bot_event_delay_seconds_count[15m])) >= 20
+            histogram_quantile(0.9, sum by (cluster, namespace, job, bot, channel, le) (max without (instance, pod) (increase(bot_event_delay_seconds_bucket[15m])))) > 900
+            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_event_delay_seconds_count[15m]))) >= 20
           for: 30m
           keep_firing_for: 10m
           labels:
@@ -1216,8 +1243,8 @@ spec:
         # Fires if the exporter rejected more than 20 messages in the last 10m and counted no events.
         - alert: BotEventsAllRejected
           expr: |-
-            sum by (cluster, namespace, job) (increase(bot_events_rejected_total[10m])) > 20
-            unless sum by (cluster, namespace, job) (increase(bot_events_total[10m])) > 0
+            sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_events_rejected_total[10m]))) > 20
+            unless sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_events_total[10m]))) > 0
           for: 10m
           keep_firing_for: 10m
           labels:
@@ -1234,16 +1261,16 @@ spec:
         # The last part finds rare messages of unknown type, and leaves out bursts.
         - alert: BotEventsRejectedHigh
           expr: |-
-            (sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])) >= 10)
+            (sum by (cluster, namespace, job, kind) (max without (instance, pod) (increase(bot_events_rejected_total[30m]))) >= 10)
             / (
-              sum by (cluster, namespace, job, kind) (increase(bot_events_total[30m]))
-              + sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
-              or sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
-              > on (cluster, namespace, job) group_left () 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[30m]))
+              sum by (cluster, namespace, job, kind) (max without (instance, pod) (increase(bot_events_total[30m])))
+              + sum by (cluster, namespace, job, kind) (max without (instance, pod) (increase(bot_events_rejected_total[30m])))
+              or sum by (cluster, namespace, job, kind) (max without (instance, pod) (increase(bot_events_rejected_total[30m])))
+              > on (cluster, namespace, job) group_left () 0.001 * sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_events_total[30m])))
             ) > 0.1
             or clamp_max(
-              sum_over_time(clamp_max(sum by (cluster, namespace, job) (increase(bot_events_rejected_total{kind=""}[30m])) < 10, 2)[12h:30m]) >= 10
-              > 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[12h])), 1
+              sum_over_time(clamp_max(sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_events_rejected_total{kind=""}[30m]))) < 10, 2)[12h:30m]) >= 10
+              > 0.001 * sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_events_total[12h]))), 1
             )
           for: 5m
           labels:
@@ -1263,7 +1290,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
         # Fires if the number of messages lost in the last 1h is above 100.
         - alert: BotEventsLost
-          expr: sum by (cluster, namespace, job) (increase(bot_events_lost_total[1h])) > 100
+          expr: sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_events_lost_total[1h]))) > 100
           labels:
             module: exporter
             severity: critical
@@ -1277,7 +1304,7 @@ spec:
         # Fires if the number of messages lost in the last 1h is above 0, but not above 100.
         - alert: BotEventsLost
           expr: |-
-            sum by (cluster, namespace, job) (increase(bot_events_lost_total[1h])) > 0 <= 100
+            sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_events_lost_total[1h]))) > 0 <= 100
             or max by (cluster, namespace, job, setting) (last_over_time(bot_exporter_stream_advice{setting="subject_filter"}[5m])) > 0
           labels:
             module: exporter
@@ -1293,7 +1320,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
         # Fires if label values were replaced by `__other__` more than 0 times in the last 1d.
         - alert: BotSeriesNearLimit
-          expr: sum by (cluster, namespace, job, metric, label) (increase(bot_label_overflow_total[1d])) > 0
+          expr: sum by (cluster, namespace, job, metric, label) (max without (instance, pod) (increase(bot_label_overflow_total[1d]))) > 0
           labels:
             module: exporter
             severity: info
@@ -1352,8 +1379,8 @@ spec:
             group by (cluster, namespace, job) (last_over_time(bot_exporter_receive_events_total[1d] offset 10m))
             unless count_over_time(group by (cluster, namespace, job) (bot_exporter_receive_events_total)[10m:1m]) > 3
             unless group by (cluster, namespace, job) (last_over_time(bot_exporter_ready[1d]))
-            or sum by (cluster, namespace, job) (increase(bot_exporter_receive_refused_total{reason="not_stored"}[5m])) > 0
-            unless sum by (cluster, namespace, job) (increase(bot_exporter_receive_events_total[5m])) > 0
+            or sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_exporter_receive_refused_total{reason="not_stored"}[5m]))) > 0
+            unless sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_exporter_receive_events_total[5m]))) > 0
           for: 5m
           labels:
             module: exporter
@@ -1430,7 +1457,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionsMixed.md
         # Fires if more than 0 events arrived in the wrong partition in the last 1h.
         - alert: BotEventsMisplaced
-          expr: sum by (cluster, namespace, job) (increase(bot_exporter_misplaced_events_total[1h])) > 0
+          expr: sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_exporter_misplaced_events_total[1h]))) > 0
           labels:
             module: exporter
             severity: warning
@@ -1442,12 +1469,12 @@ spec:
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMisplaced.md
-        # Fires if targets of one installation and partition have the same first event, or differ only in `instance` and `pod`.
+        # Fires if targets of one installation and partition have the same first event, and differ in a label other than `instance`, `pod` and the `replica_labels`.
         - alert: BotCountedTwice
           expr: |-
-            count without (instance, pod) (last_over_time(bot_exporter_ready[5m])) > 1
-            or max by (cluster, namespace, job, partition) (count_values by (cluster, namespace, job, partition) ("value", last_over_time(bot_exporter_first_event_timestamp_seconds[5m]) > 0)) > 1
-            unless on (cluster, namespace, job) count without (instance, pod) (last_over_time(bot_exporter_ready[5m])) > 1
+            max by (cluster, namespace, job, partition) (
+              count_values by (cluster, namespace, job, partition) ("value", max without (instance, pod) (last_over_time(bot_exporter_first_event_timestamp_seconds[5m])) > 0)
+            ) > 1
           for: 5m
           labels:
             module: exporter
@@ -1496,7 +1523,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamIdentityBroken.md
         # Fires if NATS lost more than 0 messages in the last 1h.
         - alert: BotBrokerLostMessages
-          expr: sum by (cluster, namespace, job) (increase(bot_exporter_broker_lost_messages_total[1h])) > 0
+          expr: sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_exporter_broker_lost_messages_total[1h]))) > 0
           labels:
             module: exporter
             severity: warning

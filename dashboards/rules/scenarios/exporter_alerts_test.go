@@ -76,7 +76,10 @@ var exporterScenarios = []scenario{
 	{rule: "BotEventsMisplaced", lasts: 3 * minute, inputs: inputs{"misplaced": counter("bot_exporter_misplaced_events_total", 0, 60)}},
 	{
 		rule: "BotCountedTwice", lasts: 10 * minute,
-		inputs: inputs{"first": gauge(ready, 1, 1), "replica": gauge(ready+`{instance="b"}`, absent, 1)},
+		inputs: inputs{
+			"first":   gauge("bot_exporter_first_event_timestamp_seconds", 1e9, 1e9),
+			"replica": gauge(`bot_exporter_first_event_timestamp_seconds{node="b"}`, absent, 1e9),
+		},
 	},
 	{rule: "BotCountedAnew", lasts: 3 * minute, inputs: inputs{"first event": gauge("bot_exporter_first_event_timestamp_seconds", 1e9, 1.1e9)}},
 	{rule: "BotStreamIdentityBroken", lasts: 3 * minute, inputs: inputs{"mismatch": gauge(`bot_exporter_stream_mismatch{field="created"}`, 0, 1)}},

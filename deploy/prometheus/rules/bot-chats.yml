@@ -6,16 +6,16 @@ groups:
       # Fires if the bot has not responded for 10m.
       - alert: BotSilent
         expr: |-
-          sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[10m])) >= 20
+          sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[10m]))) >= 20
           and (
-            sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[10m])) >= 3
-            or sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[10m]))
-            - sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[10m])) >= 20
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[10m]))) >= 3
+            or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[10m])))
+            - sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[10m]))) >= 20
           )
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[10m])) == 0
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
-          unless sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count[10m]))
-          > 0.5 * sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[10m]))
+          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[10m]))) == 0
+          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) > 0
+          unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[10m])))
+          > 0.5 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[10m])))
         keep_firing_for: 10m
         labels:
           module: chats
@@ -33,16 +33,16 @@ groups:
       # Fires if the bot has not responded for 45m.
       - alert: BotSilent
         expr: |-
-          sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[45m])) >= 15
+          sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[45m]))) >= 15
           and (
-            sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[45m])) >= 3
-            or sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[45m]))
-            - sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[45m])) >= 15
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[45m]))) >= 3
+            or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[45m])))
+            - sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[45m]))) >= 15
           )
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[45m])) == 0
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
-          unless sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count[45m]))
-          > 0.5 * sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[45m]))
+          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[45m]))) == 0
+          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) > 0
+          unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[45m])))
+          > 0.5 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[45m])))
         keep_firing_for: 10m
         labels:
           module: chats
@@ -60,12 +60,12 @@ groups:
       # Fires if the bot has not responded for 1d.
       - alert: BotSilent
         expr: |-
-          sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) >= 5
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 1
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) == 0
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[7d])) > 0
-          unless sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count[1d]))
-          > 0.5 * sum by (cluster, namespace, job, bot, channel) (increase(bot_questions_total[1d]))
+          sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1d]))) >= 5
+          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) >= 1
+          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) == 0
+          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[7d]))) > 0
+          unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[1d])))
+          > 0.5 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[1d])))
         keep_firing_for: 10m
         labels:
           module: chats
@@ -83,8 +83,8 @@ groups:
       # Fires if the p90 response time in the last 10m is above 10s.
       - alert: BotAnswersSlow
         expr: |-
-          histogram_quantile(0.9, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_response_seconds_bucket{sender="bot"}[10m]))) > 10
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[10m])) >= 30
+          histogram_quantile(0.9, sum by (cluster, namespace, job, bot, channel, le) (max without (instance, pod) (increase(bot_response_seconds_bucket{sender="bot"}[10m])))) > 10
+          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[10m]))) >= 30
         for: 15m
         keep_firing_for: 10m
         labels:
@@ -121,9 +121,9 @@ groups:
             {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="fallback"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
             Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-            {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $count := printf `sum(bot_incident_observed{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
+            {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
             {{- $count }} of {{ $total }} bot messages were fallbacks since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} usual
             {{- else }}the fallback rate is higher than usual{{ end }}.
             {{- with printf `bot_incident_cause_info{%s}` $subject | query }}
@@ -146,8 +146,13 @@ groups:
       # The threshold does not apply to a detected incident, or if very few chats raise the rate.
       - alert: BotFallbackRateHigh
         expr: |-
-          sum by (cluster, namespace, job, bot, channel) (increase(bot_fallbacks_total[1h]))
-          / (sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h]) or -1 * increase(bot_proactive_messages_total[1h])) >= 100) > 0.2
+          sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[1h])))
+          / (
+            sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_messages_total{sender="bot"}[1h]))
+              or -1 * max without (instance, pod) (increase(bot_proactive_messages_total[1h]))
+            ) >= 100
+          ) > 0.2
           unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="fallback"}[1h]) == 0
           or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="fallback"}) > 0.17
           and on (cluster, namespace, job, bot, channel) (
@@ -188,9 +193,9 @@ groups:
             {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="abandonment"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
             Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-            {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $count := printf `sum(bot_incident_observed{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
+            {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
             {{- $count }} of {{ $total }} engaged chats were abandoned since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} usual
             {{- else }}the abandonment rate is higher than usual{{ end }}.
             {{- with printf `bot_incident_cause_info{%s}` $subject | query }}
@@ -214,8 +219,8 @@ groups:
       # The threshold does not apply to a detected incident.
       - alert: BotChatsAbandoned
         expr: |-
-          sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h]))
-          / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) >= 60) > 0.3
+          sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h])))
+          / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h]))) >= 60) > 0.3
           unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="abandonment"}[6h]) == 0
           or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="abandonment"}) > 0.255
           and on (cluster, namespace, job, bot, channel) (

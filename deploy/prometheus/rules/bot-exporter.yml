@@ -47,8 +47,8 @@ groups:
           group by (cluster, namespace, job) (last_over_time(bot_exporter_receive_events_total[1d] offset 10m))
           unless count_over_time(group by (cluster, namespace, job) (bot_exporter_receive_events_total)[10m:1m]) > 3
           unless group by (cluster, namespace, job) (last_over_time(bot_exporter_ready[1d]))
-          or sum by (cluster, namespace, job) (increase(bot_exporter_receive_refused_total{reason="not_stored"}[5m])) > 0
-          unless sum by (cluster, namespace, job) (increase(bot_exporter_receive_events_total[5m])) > 0
+          or sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_exporter_receive_refused_total{reason="not_stored"}[5m]))) > 0
+          unless sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_exporter_receive_events_total[5m]))) > 0
         for: 5m
         labels:
           module: exporter
@@ -125,7 +125,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionsMixed.md
       # Fires if more than 0 events arrived in the wrong partition in the last 1h.
       - alert: BotEventsMisplaced
-        expr: sum by (cluster, namespace, job) (increase(bot_exporter_misplaced_events_total[1h])) > 0
+        expr: sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_exporter_misplaced_events_total[1h]))) > 0
         labels:
           module: exporter
           severity: warning
@@ -137,12 +137,12 @@ groups:
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMisplaced.md
-      # Fires if targets of one installation and partition have the same first event, or differ only in `instance` and `pod`.
+      # Fires if targets of one installation and partition have the same first event, and differ in a label other than `instance`, `pod` and the `replica_labels`.
       - alert: BotCountedTwice
         expr: |-
-          count without (instance, pod) (last_over_time(bot_exporter_ready[5m])) > 1
-          or max by (cluster, namespace, job, partition) (count_values by (cluster, namespace, job, partition) ("value", last_over_time(bot_exporter_first_event_timestamp_seconds[5m]) > 0)) > 1
-          unless on (cluster, namespace, job) count without (instance, pod) (last_over_time(bot_exporter_ready[5m])) > 1
+          max by (cluster, namespace, job, partition) (
+            count_values by (cluster, namespace, job, partition) ("value", max without (instance, pod) (last_over_time(bot_exporter_first_event_timestamp_seconds[5m])) > 0)
+          ) > 1
         for: 5m
         labels:
           module: exporter
@@ -191,7 +191,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamIdentityBroken.md
       # Fires if NATS lost more than 0 messages in the last 1h.
       - alert: BotBrokerLostMessages
-        expr: sum by (cluster, namespace, job) (increase(bot_exporter_broker_lost_messages_total[1h])) > 0
+        expr: sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_exporter_broker_lost_messages_total[1h]))) > 0
         labels:
           module: exporter
           severity: warning

@@ -29,9 +29,9 @@ groups:
             {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
             Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-            {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $count := printf `sum(bot_incident_observed{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
+            {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
             {{- $count }} of {{ $total }} feedback ratings were negative since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} usual
             {{- else }}the negative feedback rate is higher than usual{{ end }}.
             {{- with printf `bot_incident_cause_info{%s}` $subject | query }}
@@ -54,8 +54,8 @@ groups:
       # The threshold does not apply to a detected incident, or if very few chats raise the rate.
       - alert: BotNegativeFeedbackHigh
         expr: |-
-          sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[1d]))
-          / (sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100) > 0.4
+          sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating="negative"}[1d])))
+          / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d]))) >= 100) > 0.4
           unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="negative_feedback"}[1d]) == 0
           or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="negative_feedback"}) > 0.34
           and on (cluster, namespace, job, bot, channel) (

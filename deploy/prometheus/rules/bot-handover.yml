@@ -29,9 +29,9 @@ groups:
             {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
             Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-            {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $count := printf `sum(bot_incident_observed{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
+            {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
             {{- $count }} of {{ $total }} chats had a handover since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} usual
             {{- else }}the chat handover rate is higher than usual{{ end }}.
             {{- with printf `bot_incident_cause_info{%s}` $subject | query }}
@@ -56,12 +56,12 @@ groups:
         expr: |-
           (
             (
-              sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
-              > 0.2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) + 15
+              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1h])))
+              > 0.2 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) + 15
             )
-            / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50) > 0.3
-            or sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1d]))
-            / (sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50) > 0.3
+            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) >= 50) > 0.3
+            or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1d])))
+            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) >= 50) > 0.3
           )
           unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="handover"}[1d]) == 0
         for: 10m
@@ -97,9 +97,9 @@ groups:
             {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="down"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
             Bot {{ $labels.bot }} on {{ $labels.channel }}:
             {{ range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-            {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $count := printf `sum(bot_incident_observed{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
+            {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
             {{- $count }} of {{ $total }} chats had a handover since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} usual
             {{- else }}handovers have almost stopped{{ end }}.
           description: >-
@@ -120,22 +120,22 @@ groups:
         expr: |-
           histogram_quantile(
             0.75, sum by (cluster, namespace, job, bot, channel, le) (
-              increase(bot_handover_wait_seconds_bucket[1h])
-              or -1 * label_replace(increase(bot_handover_late_total{wait="long"}[1h]), "le", "+Inf", "", "")
+              max without (instance, pod) (increase(bot_handover_wait_seconds_bucket[1h]))
+              or -1 * label_replace(max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[1h])), "le", "+Inf", "", "")
             )
           ) > 300
           and (
             sum by (cluster, namespace, job, bot, channel) (
-              increase(bot_handover_wait_seconds_count[1h])
-              or -1 * increase(bot_handover_late_total{wait="long"}[1h])
+              max without (instance, pod) (increase(bot_handover_wait_seconds_count[1h]))
+              or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[1h]))
             ) >= 20
             or histogram_quantile(
               0.6, sum by (cluster, namespace, job, bot, channel, le) (
-                increase(bot_handover_wait_seconds_bucket[4h])
-                or -1 * label_replace(increase(bot_handover_late_total{wait="long"}[4h]), "le", "+Inf", "", "")
+                max without (instance, pod) (increase(bot_handover_wait_seconds_bucket[4h]))
+                or -1 * label_replace(max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[4h])), "le", "+Inf", "", "")
               )
             ) > 300
-            and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[4h])) >= 20
+            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_requests_total{via="takeover"}[4h]))) >= 20
             unless on (cluster, namespace, job, bot, channel) avg_over_time(bot_threshold_applies{kpi="acceptances"}[4h]) < 0.5
           )
           unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="acceptances"}[1h]) == 0
@@ -160,26 +160,26 @@ groups:
       # The offsets check that agents were on duty within 90 minutes of this time yesterday and last week.
       - alert: BotHandoverWaitLong
         expr: |-
-          max by (cluster, namespace, job, bot, channel) (bot_handover_oldest_recent_wait_seconds) > 600
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[30m])) >= 5
+          max by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_handover_oldest_recent_wait_seconds)) > 600
+          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_requests_total{via="takeover"}[30m]))) >= 5
           unless sum by (cluster, namespace, job, bot, channel) (
-            increase(bot_handover_wait_seconds_count[30m])
-            or -1 * increase(bot_handover_late_total{wait="long"}[30m])
+            max without (instance, pod) (increase(bot_handover_wait_seconds_count[30m]))
+            or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[30m]))
           ) > 0
           and sum by (cluster, namespace, job, bot, channel) (
-            increase(bot_handover_wait_seconds_count[6h])
-            or -1 * increase(bot_handover_late_total{wait="long"}[6h])
+            max without (instance, pod) (increase(bot_handover_wait_seconds_count[6h]))
+            or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[6h]))
           ) > 0
           and min_over_time(
             sum by (cluster, namespace, job, bot, channel) (
-              increase(bot_handover_wait_seconds_count[30m])
-              or -1 * increase(bot_handover_late_total{wait="long"}[30m])
+              max without (instance, pod) (increase(bot_handover_wait_seconds_count[30m]))
+              or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[30m]))
             )[3h:30m] offset 1350m
           ) > 0
           unless min_over_time(
             sum by (cluster, namespace, job, bot, channel) (
-              increase(bot_handover_wait_seconds_count[30m])
-              or -1 * increase(bot_handover_late_total{wait="long"}[30m])
+              max without (instance, pod) (increase(bot_handover_wait_seconds_count[30m]))
+              or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[30m]))
             )[3h:30m] offset 9990m
           ) == 0
         for: 2m
@@ -200,15 +200,27 @@ groups:
       # A help desk that works now is exempt if it missed the requests while it was closed, or has had an alert.
       - alert: BotHandoverUnanswered
         expr: |-
-          sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d]) or -1 * increase(bot_handover_late_total{wait="short"}[1d]))
+          sum by (cluster, namespace, job, bot, channel) (
+            max without (instance, pod) (increase(bot_handover_unanswered_total[1d]))
+            or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="short"}[1d]))
+          )
           / (
-            sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]))
-            + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d]) or -1 * increase(bot_handover_late_total[1d])) >= 50
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[1d])))
+            + sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_handover_unanswered_total[1d]))
+              or -1 * max without (instance, pod) (increase(bot_handover_late_total[1d]))
+            ) >= 50
           ) > 0.5
-          unless sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]) or -1 * increase(bot_handover_late_total{wait="short"}[6h]))
+          unless sum by (cluster, namespace, job, bot, channel) (
+            max without (instance, pod) (increase(bot_handover_unanswered_total[6h]))
+            or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="short"}[6h]))
+          )
           / (
-            sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[6h]))
-            + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]) or -1 * increase(bot_handover_late_total[6h]))
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[6h])))
+            + sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_handover_unanswered_total[6h]))
+              or -1 * max without (instance, pod) (increase(bot_handover_late_total[6h]))
+            )
           ) <= 0.5
           and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d)) > 0
           unless on (cluster, namespace, job, bot, channel) (
@@ -254,7 +266,7 @@ groups:
             {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="acceptances"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
             Bot {{ $labels.bot }} on {{ $labels.channel }}: hardly any handovers have been accepted
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-            {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f" }}
+            {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f" }}
             since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} are usual{{ end }}.
           description: >-
             Users who ask for a human agent are probably waiting in vain.

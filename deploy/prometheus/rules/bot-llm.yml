@@ -23,9 +23,9 @@ groups:
             {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
             Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-            {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $count := printf `sum(bot_incident_observed{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
+            {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
             {{- $count }} of {{ $total }} LLM calls failed since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} usual
             {{- else }}the LLM error rate is higher than usual{{ end }}.
           description: >-
@@ -33,8 +33,9 @@ groups:
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             {{- $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
             {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
-            {{- with printf `topk(1, sum by (model) (increase(bot_llm_calls_total{%s,error!=""}[3h])) - (sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h] offset 1d))
-            or 0 * sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h]))) > 0)` $subject | query }}
+            {{- with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%s,error!=""}[3h])))
+            - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h] offset 1d)))
+            or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h])))) > 0)` $subject | query }}
             {{- with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotModelErrorsHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"} > 0)`
@@ -50,10 +51,10 @@ groups:
       - alert: BotModelErrorsHigh
         expr: |-
           (
-            sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
-            / (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 50) > 0.1
-            or sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h]))
-            / (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50) > 0.1
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[15m])))
+            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[15m]))) >= 50) > 0.1
+            or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[6h])))
+            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[6h]))) >= 50) > 0.1
           )
           unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="llm_errors"}[6h]) == 0
           or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="llm_errors"}) > 0.085
@@ -74,8 +75,9 @@ groups:
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             {{- $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
             {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
-            {{- with printf `topk(1, sum by (model) (increase(bot_llm_calls_total{%s,error!=""}[15m])) - (sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m] offset 1d))
-            or 0 * sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m]))) > 0)` $subject | query }}
+            {{- with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%s,error!=""}[15m])))
+            - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m] offset 1d)))
+            or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))) > 0)` $subject | query }}
             {{- with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotModelErrorsHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             --from=6h
@@ -84,15 +86,15 @@ groups:
       # Fires if the LLM cost in the last 1d is unusually high.
       - alert: BotModelCostHigh
         expr: |-
-          sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[1d]))
-          > 2 * sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[1d] offset 7d)) + 5
-          > 2 * sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[7d:1h] offset 1d))
+          sum by (cluster, namespace, job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[1d])))
+          > 2 * sum by (cluster, namespace, job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[1d] offset 7d))) + 5
+          > 2 * sum by (cluster, namespace, job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[7d:1h] offset 1d)))
           / ignoring (currency) group_left () (
-            sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[7d:1h] offset 1d))
-            / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) < 7
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[7d:1h] offset 1d)))
+            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) < 7
             or 7 * group by (cluster, namespace, job, bot, channel) (bot_llm_calls_total)
           ) + 5
-          and ignoring (currency) sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[1d])) >= 100
+          and ignoring (currency) sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[1d]))) >= 100
         for: 30m
         keep_firing_for: 10m
         labels:
@@ -105,8 +107,9 @@ groups:
             {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             {{- $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
             {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
-            {{- with printf `topk(1, sum by (model) (increase(bot_llm_cost_total{%s}[1d])) - (sum by (model) (increase(bot_llm_cost_total{%[1]s}[1d] offset 1d))
-            or 0 * sum by (model) (increase(bot_llm_cost_total{%[1]s}[1d]))) > 0)` $subject | query }}
+            {{- with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%s}[1d])))
+            - (sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d] offset 1d)))
+            or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d])))) > 0)` $subject | query }}
             {{- with . | first | label "model" }} Compared with yesterday, the cost increased most for the model "{{ . }}".{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotModelCostHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             --from=2d
@@ -131,7 +134,7 @@ groups:
             {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_calls"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
             Bot {{ $labels.bot }} on {{ $labels.channel }}: hardly any LLM calls have been reported
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-            {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f" }}
+            {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f" }}
             since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} are usual{{ end }}.
           description: >-
             Users may be getting answers without the LLM. If the answers are normal, only its errors and costs go unreported.

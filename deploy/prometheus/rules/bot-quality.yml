@@ -6,13 +6,13 @@ groups:
       # Fires if the guardrail block rate in the last 1h is unusually high.
       - alert: BotBlocksAboveLastWeek
         expr: |-
-          sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
-          / (sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[1h])) >= 100)
+          sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[1h])))
+          / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[1h]))) >= 100)
           > 2 * sum by (cluster, namespace, job, bot, channel) (
-            increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h)
-            or 0 * bot_guardrail_checks_total{result="blocked"}
+            max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h))
+            or 0 * max without (instance, pod) (bot_guardrail_checks_total{result="blocked"})
           )
-          / (sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) >= 100) + 0.05
+          / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[7d:1h] offset 1h))) >= 100) + 0.05
           unless sum by (cluster, namespace, job, bot, channel) (
             2 * rate(bot_guardrail_checks_total{result="blocked"}[10m])
             - rate(bot_guardrail_checks_total{result="blocked"}[1h])
@@ -62,9 +62,11 @@ groups:
             $cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator -}}
             Evaluator {{ $labels.evaluator }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-            {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $mean := printf `sum(bot_incident_observed{%s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }}
-            {{- $usual := printf `sum(bot_incident_expected{%s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }}
+            {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $mean := printf `sum(max without (instance, pod) (bot_incident_observed{%s})) / sum(max without (instance, pod) (bot_incident_observations{%[1]s}))`
+            $subject | query | first | value | printf "%.2f" }}
+            {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s})) / sum(max without (instance, pod) (bot_incident_observations{%[1]s}))`
+            $subject | query | first | value | printf "%.2f" }}
             {{- $total }} scores averaged {{ $mean }} since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} is usual
             {{- else }}the average score is higher or lower than usual{{ end }}.
           description: >-

@@ -9,10 +9,10 @@ groups:
       - alert: BotCSATLow
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (
-            delta(bot_csat_points[7d]) unless on (cluster, namespace, job, bot, channel) resets(bot_csat_score_count[7d]) > 0
-            or increase(bot_csat_score_sum[7d])
+            max without (instance, pod) (delta(bot_csat_points[7d])) unless on (cluster, namespace, job, bot, channel) resets(bot_csat_score_count[7d]) > 0
+            or max without (instance, pod) (increase(bot_csat_score_sum[7d]))
           )
-          / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50)
+          / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d]))) >= 50)
           < (
             3.6 * group by (cluster, namespace, job, bot, channel) (
               last_over_time(ALERTS{alertname="BotCSATLow",alertstate="firing"}[1h])
@@ -53,9 +53,11 @@ groups:
             {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="csat"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
             Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-            {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $mean := printf `sum(bot_incident_observed{%s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }}
-            {{- $usual := printf `sum(bot_incident_expected{%s}) / sum(bot_incident_observations{%[1]s})` $subject | query | first | value | printf "%.2f" }}
+            {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $mean := printf `sum(max without (instance, pod) (bot_incident_observed{%s})) / sum(max without (instance, pod) (bot_incident_observations{%[1]s}))`
+            $subject | query | first | value | printf "%.2f" }}
+            {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s})) / sum(max without (instance, pod) (bot_incident_observations{%[1]s}))`
+            $subject | query | first | value | printf "%.2f" }}
             {{- $total }} CSAT ratings averaged {{ $mean }} since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} is usual
             {{- else }}the average CSAT rating is lower than usual{{ end }}.
             {{- with printf `bot_incident_cause_info{%s}` $subject | query }}
@@ -78,12 +80,12 @@ groups:
       # The threshold does not apply once missing ratings have returned.
       - alert: BotCSATResponseCollapsed
         expr: |-
-          sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[1d]))
-          / sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[1d]))
-          < 0.5 * sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 1d))
-          / sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d))
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[1d])) >= 100
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d)) >= 100
+          sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[1d])))
+          / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_offered_total[1d])))
+          < 0.5 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h] offset 1d)))
+          / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_offered_total[7d:1h] offset 1d)))
+          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_offered_total[1d]))) >= 100
+          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_offered_total[7d:1h] offset 1d))) >= 100
           unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="ratings"}[1d]) == 0
         for: 1h
         keep_firing_for: 10m
@@ -120,7 +122,7 @@ groups:
             {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="ratings"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
             Bot {{ $labels.bot }} on {{ $labels.channel }}: hardly any CSAT ratings have arrived
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-            {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f" }}
+            {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f" }}
             since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} are usual{{ end }}.
           description: >-
             Users can still chat, but they may not get the survey, or their ratings are lost.

@@ -30,9 +30,9 @@ groups:
             $cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome -}}
             Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-            {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $count := printf `sum(bot_incident_observed{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
+            {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
             {{- $count }} of {{ $total }} engaged chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} since
             {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} usual{{ else }}the {{ if eq $labels.outcome "abandoned" }}abandonment
             {{- else }}escalation{{ end }} rate is higher than usual{{ end }}.

@@ -6,8 +6,8 @@ groups:
       # Fires if the p90 event delay in the last 15m is above 15m.
       - alert: BotEventsLate
         expr: |-
-          histogram_quantile(0.9, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_event_delay_seconds_bucket[15m]))) > 900
-          and sum by (cluster, namespace, job, bot, channel) (increase(bot_event_delay_seconds_count[15m])) >= 20
+          histogram_quantile(0.9, sum by (cluster, namespace, job, bot, channel, le) (max without (instance, pod) (increase(bot_event_delay_seconds_bucket[15m])))) > 900
+          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_event_delay_seconds_count[15m]))) >= 20
         for: 30m
         keep_firing_for: 10m
         labels:
@@ -25,8 +25,8 @@ groups:
       # Fires if the exporter rejected more than 20 messages in the last 10m and counted no events.
       - alert: BotEventsAllRejected
         expr: |-
-          sum by (cluster, namespace, job) (increase(bot_events_rejected_total[10m])) > 20
-          unless sum by (cluster, namespace, job) (increase(bot_events_total[10m])) > 0
+          sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_events_rejected_total[10m]))) > 20
+          unless sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_events_total[10m]))) > 0
         for: 10m
         keep_firing_for: 10m
         labels:
@@ -43,16 +43,16 @@ groups:
       # The last part finds rare messages of unknown type, and leaves out bursts.
       - alert: BotEventsRejectedHigh
         expr: |-
-          (sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])) >= 10)
+          (sum by (cluster, namespace, job, kind) (max without (instance, pod) (increase(bot_events_rejected_total[30m]))) >= 10)
           / (
-            sum by (cluster, namespace, job, kind) (increase(bot_events_total[30m]))
-            + sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
-            or sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
-            > on (cluster, namespace, job) group_left () 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[30m]))
+            sum by (cluster, namespace, job, kind) (max without (instance, pod) (increase(bot_events_total[30m])))
+            + sum by (cluster, namespace, job, kind) (max without (instance, pod) (increase(bot_events_rejected_total[30m])))
+            or sum by (cluster, namespace, job, kind) (max without (instance, pod) (increase(bot_events_rejected_total[30m])))
+            > on (cluster, namespace, job) group_left () 0.001 * sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_events_total[30m])))
           ) > 0.1
           or clamp_max(
-            sum_over_time(clamp_max(sum by (cluster, namespace, job) (increase(bot_events_rejected_total{kind=""}[30m])) < 10, 2)[12h:30m]) >= 10
-            > 0.001 * sum by (cluster, namespace, job) (increase(bot_events_total[12h])), 1
+            sum_over_time(clamp_max(sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_events_rejected_total{kind=""}[30m]))) < 10, 2)[12h:30m]) >= 10
+            > 0.001 * sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_events_total[12h]))), 1
           )
         for: 5m
         labels:
@@ -72,7 +72,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
       # Fires if the number of messages lost in the last 1h is above 100.
       - alert: BotEventsLost
-        expr: sum by (cluster, namespace, job) (increase(bot_events_lost_total[1h])) > 100
+        expr: sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_events_lost_total[1h]))) > 100
         labels:
           module: exporter
           severity: critical
@@ -86,7 +86,7 @@ groups:
       # Fires if the number of messages lost in the last 1h is above 0, but not above 100.
       - alert: BotEventsLost
         expr: |-
-          sum by (cluster, namespace, job) (increase(bot_events_lost_total[1h])) > 0 <= 100
+          sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_events_lost_total[1h]))) > 0 <= 100
           or max by (cluster, namespace, job, setting) (last_over_time(bot_exporter_stream_advice{setting="subject_filter"}[5m])) > 0
         labels:
           module: exporter
@@ -102,7 +102,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
       # Fires if label values were replaced by `__other__` more than 0 times in the last 1d.
       - alert: BotSeriesNearLimit
-        expr: sum by (cluster, namespace, job, metric, label) (increase(bot_label_overflow_total[1d])) > 0
+        expr: sum by (cluster, namespace, job, metric, label) (max without (instance, pod) (increase(bot_label_overflow_total[1d]))) > 0
         labels:
           module: exporter
           severity: info

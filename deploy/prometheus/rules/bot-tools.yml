@@ -24,9 +24,9 @@ groups:
             $cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool -}}
             Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
-            {{- $total := printf `sum(bot_incident_observations{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $count := printf `sum(bot_incident_observed{%s})` $subject | query | first | value | printf "%.0f" }}
-            {{- $usual := printf `sum(bot_incident_expected{%s})` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
+            {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
+            {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}
             {{- $count }} of {{ $total }} calls failed since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} usual
             {{- else }}the tool error rate is higher than usual{{ end }}.
           description: >-
@@ -45,8 +45,8 @@ groups:
       # The threshold does not apply to a detected incident, or if very few chats raise the rate.
       - alert: BotToolErrorsHigh
         expr: |-
-          sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1h]))
-          / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) >= 40) > 0.2
+          sum by (cluster, namespace, job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[1h])))
+          / (sum by (cluster, namespace, job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[1h]))) >= 40) > 0.2
           unless on (cluster, namespace, job, bot, channel, tool) last_over_time(bot_threshold_applies{kpi="tool_errors"}[1h]) == 0
           or max by (cluster, namespace, job, bot, channel, tool) (bot_recent_rate{kpi="tool_errors"}) > 0.17
           and on (cluster, namespace, job, bot, channel, tool) (

@@ -29,7 +29,7 @@ func ruleFileValues(t *testing.T, file string) string {
 }
 
 func TestChartAppliesItsValuesToAGeneratedRuleFile(t *testing.T) {
-	const settings = "replica_labels: [instance]\nalerts: {BotFallbackRateHigh: {above: 0.15}}\n"
+	const settings = "alerts: {BotFallbackRateHigh: {above: 0.15}}\n"
 	for name, c := range map[string]struct{ more, lineEnd string }{
 		"with the optional rules":    {"optional_recording_rules: true\n", "\n"},
 		"without the optional rules": {"", "\n"},
@@ -48,12 +48,11 @@ func TestChartAppliesItsValuesToAGeneratedRuleFile(t *testing.T) {
 }
 
 func TestChartRefusesAnUnsuitableRuleFile(t *testing.T) {
-	defaults := read(t, chart+"/files/prometheusrule-replicas.yaml")
+	defaults := read(t, chart+"/files/prometheusrule.yaml")
 	for name, c := range map[string]struct{ file, want string }{
 		"a path instead of the file": {"generated/kubernetes/prometheusrule.yaml", "use --set-file"},
 		"a plain rule file":          {"groups: []\n", "is not a PrometheusRule"},
 		"several objects":            {defaults + "---\n" + defaults, "has several objects"},
-		"no replica labels":          {generatedRuleFile(t, "{}"), "set rules.replica_labels"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			output, err := rendered(t, ruleFileValues(t, c.file))

@@ -24,7 +24,7 @@ func composeCommands(t *testing.T, text string) string {
 }
 
 func TestComposeFileShowsHowToAddAndRemoveTheReplica(t *testing.T) {
-	require.Regexp(t, `(?s)^test -e dashboards.yml .*\ndocker compose restart prometheus\n$`, composeCommands(t, "To add the replica"))
+	require.Regexp(t, `(?s)^export COMPOSE_FILE=.*\ndocker compose up --detach --no-deps replica\n$`, composeCommands(t, "To add the replica"))
 	require.Equal(t, "export COMPOSE_FILE=deploy/compose.yaml\ndocker compose stop replica\n", composeCommands(t, "To remove the replica"))
 }
 
@@ -88,8 +88,7 @@ func TestContainerReplica(t *testing.T) {
 	kpis("bot-exporter")
 	users(1)
 
-	paste(strings.Replace(composeCommands(t, "To add the replica"), "[instance]}", "[instance], optional_recording_rules: true}", 1))
-	paste(soon + "docker compose restart prometheus")
+	paste(composeCommands(t, "To add the replica"))
 	send()
 	// A chat can time out between the two scrapes.
 	proctest.Until(t, "both replicas have the same KPIs", func() bool { return kpis("bot-exporter") == kpis("replica") }, nil)

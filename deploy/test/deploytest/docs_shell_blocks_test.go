@@ -25,7 +25,7 @@ var stubbedCommands = map[string]string{
 	"dnf":        "an RPM-based distribution",
 	"docker":     "third-party images; make check-containers runs the project's own image and compose.yaml",
 	"gcloud":     "Google Cloud",
-	"go":         "a clone; TestContainerReplica has one",
+	"go":         "a clone; TestGoInstallProvidesBothPrograms has one",
 	"helm":       "a cluster; the chart tests render it",
 	"journalctl": "systemd; the package tests boot it",
 	"kubectl":    "a cluster; TestKustomizationsAreValid checks the manifests",

@@ -21,10 +21,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 )
 
-const (
-	asReplicas  = `rules: {replica_labels: [instance]}`
-	likelyCause = "Likely cause: " + badmodel.Cause + "."
-)
+const likelyCause = "Likely cause: " + badmodel.Cause + "."
 
 // replicaWithMapping returns a function that starts an exporter, always with the same address and storage.
 func replicaWithMapping(t *testing.T, url string) func() *proctest.Server {
@@ -50,7 +47,7 @@ func TestNotificationNamesTheCauseWithReplicasAndAMapping(t *testing.T) {
 	prometheus := startFastPrometheus(t, alertmanager, first, second)
 	answers := fmt.Sprintf("count(%s{cause=%q})", collectors.IncidentCause.Name, badmodel.Cause)
 	prometheus.await(answers + " == 4")
-	prometheus.loadRules(asReplicas, "handover")
+	prometheus.loadRules("rules: {}", "handover")
 	want := slices.Repeat([]string{"firing BotHandoverRateHigh learned to assistant"}, 2)
 	received.await(t, want)
 	received.assertAllContain(t, likelyCause)

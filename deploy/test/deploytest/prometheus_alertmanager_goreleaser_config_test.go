@@ -72,7 +72,7 @@ route:
 		assert.Equal(t, "platform", receiverOf(foreign), foreign)
 	}
 
-	rules := read(t, filepath.Join(deploy, "helm/bot-exporter/files/prometheusrule-replicas.yaml"))
+	rules := read(t, filepath.Join(deploy, "helm/bot-exporter/files/prometheusrule.yaml"))
 	alerts := regexp.MustCompile(`- alert: (\w+)`).FindAllStringSubmatch(rules, -1)
 	require.NotEmpty(t, alerts)
 	for _, alert := range alerts {

@@ -144,8 +144,8 @@ systemctl reload prometheus`)
 	}
 
 	add := section(t, replicaGuide, "Add a replica")
-	require.Len(t, add, 6)
-	backUp, setAddress, restore, generate, addTarget, verify := add[0], add[1], add[2], add[3], add[4], add[5]
+	require.Len(t, add, 5)
+	backUp, setAddress, restore, addTarget, verify := add[0], add[1], add[2], add[3], add[4]
 	first.paste(backUp)
 	for _, name := range []string{"root/backup.tar", "etc/bot-exporter", "root/bot-exporter_*.deb"} {
 		succeeds(t, first.root, "sh", "-c", "cp -a --parents "+name+" "+second.root)
@@ -158,10 +158,12 @@ systemctl reload prometheus`)
 	send(500)
 	require.Equal(t, first.kpis(sent), second.kpis(sent))
 
-	settings := regexp.MustCompile("(?s)```yaml\n(.*?) *```").FindStringSubmatch(read(t, filepath.Join(deploy, replicaGuide)))
-	require.NotNil(t, settings, "the guide must show the settings for the rules")
-	first.write("etc/bot-exporter/dashboards.yml", settings[1]+"     optional_recording_rules: true\n") // for the queries in counted
-	forwarded := strings.NewReplacer("org:9850", "org:9851").Replace                                    // the first exporter uses port 9850
+	// The queries in counted need the optional recording rules.
+	first.write("etc/bot-exporter/dashboards.yml", "rules: {optional_recording_rules: true}\n")
+	const generate = `bot-dashboards generate --config.file=/etc/bot-exporter/dashboards.yml --output=/var/lib/bot-dashboards
+systemctl reload prometheus
+`
+	forwarded := strings.NewReplacer("org:9850", "org:9851").Replace // the first exporter uses port 9850
 	merges := func() {
 		t.Helper()
 		first.paste(generate + forwarded(addTarget))

@@ -54,16 +54,20 @@ func TestRulesOfSeveralReleasesAgree(t *testing.T) {
 	})
 }
 
-// With the plain rule files, exporters that differ only in their address must be added up.
-func TestStreamsOfOneJobAddUp(t *testing.T) {
+func TestShippedRulesCountReplicasOnceAndAddUpOtherExporters(t *testing.T) {
 	paths, err := filepath.Glob(filepath.Join(deploy, "prometheus/rules/*.yml"))
 	require.NoError(t, err)
 	files := []string{optionalRules(t)}
 	for _, path := range paths {
 		files = append(files, read(t, path))
 	}
-	checkRecordedSeries(t, files, []target{{0, "job=one pod=a"}, {1, "job=another pod=a"}, {0, "job=both pod=a"}, {1, "job=both pod=b"}},
-		func(jobs map[string]map[string]float64) string { return compareJobs(jobs, "both", "one", "another") })
+	checkRecordedSeries(t, files, []target{
+		{0, "job=one pod=a"}, {1, "job=another pod=a"},
+		{0, "job=replicas pod=a"}, {0, "job=replicas pod=b"},
+		{0, "job=both pod=a team=a"}, {1, "job=both pod=b team=b"},
+	}, func(jobs map[string]map[string]float64) string {
+		return cmp.Or(compareJobs(jobs, "replicas", "one"), compareJobs(jobs, "both", "one", "another"))
+	})
 }
 
 // compareJobs checks that each series of one Prometheus job equals the sum of that series in the

@@ -1,14 +1,11 @@
 {{- with .Values.prometheusRule }}
 {{- if .enabled }}
-{{- $manifest := .file | default ($.Files.Get "files/prometheusrule-replicas.yaml") }}
+{{- $manifest := .file | default ($.Files.Get "files/prometheusrule.yaml") }}
 {{- if not (and (regexMatch "(?m)^kind: PrometheusRule" $manifest) (regexMatch "(?m)^spec:" $manifest)) }}
 {{- fail "prometheusRule.file is not a PrometheusRule; use --set-file with the file kubernetes/prometheusrule.yaml from bot-dashboards generate" }}
 {{- end }}
 {{- if regexMatch "(?m)^---" (trimPrefix "---" $manifest) }}
 {{- fail "prometheusRule.file has several objects; apply it with kubectl instead" }}
-{{- end }}
-{{- if not (regexMatch `max without \([^)]*instance[^)]*\) \((increase|delta)\(` $manifest) }}
-{{- fail "prometheusRule.file would add up replicas; set rules.replica_labels to [instance] in dashboards.yml, and generate the file again" }}
 {{- end }}
 {{- $manifest = include "bot-exporter.sumAcrossRestarts" (dict "context" $ "text" $manifest "quote" `"`) }}
 {{- $manifest = replace "http://localhost:3000/" (printf "%s/" (.grafanaUrl | default "http://localhost:3000" | trimSuffix "/")) $manifest }}

@@ -1469,7 +1469,7 @@ spec:
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMisplaced.md
-        # Fires if targets of one installation and partition have the same first event, or differ only in `instance` and `pod`.
+        # Fires if targets of one installation and partition have the same first event, and differ in a label other than `instance`, `pod` and the `replica_labels`.
         - alert: BotCountedTwice
           expr: |-
             max by (cluster, namespace, job, partition) (
