@@ -86,7 +86,7 @@ func TestDemoPrintsCommandsThatFindTheBadRelease(t *testing.T) {
 	p := startProgram(t, "demo", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0",
 		"--receive.listen-address=127.0.0.1:0", "--time.zone=America/Phoenix",
 		"--config.file="+testutil.TempFile(t, "my settings.yml", "events: {type_prefix: com.acme.}"))
-	d := &proctest.Server{Process: p, Address: p.Find(regexp.MustCompile(`Open the report: http://(\S+)/report\n`))}
+	d := &proctest.Server{Process: p, Address: p.Find(regexp.MustCompile(`Open the report: http://(\S+)/report\?token=\w+\n`))}
 	require.True(t, strings.HasPrefix(p.Out.String(), "Open the report"), "the report's address must come first")
 	const cause = `<strong>Likely cause: [^<]*(?i:account)`
 	_, page := d.Get("/")

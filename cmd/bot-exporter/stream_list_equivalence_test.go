@@ -125,8 +125,8 @@ func TestListAgreesWithOneStreamOfTheSameMessages(t *testing.T) {
 	for _, c := range testutil.Sample(1, listCases) {
 		t.Run(c.name, func(t *testing.T) {
 			p := c.store(t, newSupportHistory(21, 150))
-			control := p.control.serve("--web.enable-chat-downloads")
-			list := p.list.serve("--web.enable-chat-downloads")
+			control := p.control.serveDownloads()
+			list := p.list.serveDownloads()
 			p.compareCommands(t)
 			p.compareExporters(t, control, list)
 			require.Zero(t, control.Stop(syscall.SIGTERM))
@@ -134,6 +134,14 @@ func TestListAgreesWithOneStreamOfTheSameMessages(t *testing.T) {
 			p.compareSavedReports(t)
 		})
 	}
+}
+
+// serveDownloads works like serve, but enables chat downloads. The requests of the result have the password.
+func (r *streamReaders) serveDownloads() *serverProcess {
+	d := r.start("--web.enable-chat-downloads", "--web.config.file="+testutil.TempFile(r.t, "web.yml", basicAuthUsers(r.t)))
+	d.Address = credentials + d.Address
+	d.Ready()
+	return d
 }
 
 func (p listAndControl) reportCommand() []string {

@@ -49,6 +49,8 @@ COPY --from=build /out/licenses /usr/share/doc/bot-exporter
 COPY --from=build --chown=65532:0 /out/volume /
 USER 65532:65532
 VOLUME /data
+# This variable makes the exporter listen on all interfaces of the container by default, so that its port can be published.
+ENV BOT_EXPORTER_IN_IMAGE=true
 EXPOSE 9850
 ENV BOT_EXPORTER_STORAGE_PATH=/data
 ENTRYPOINT ["/usr/bin/bot-exporter"]

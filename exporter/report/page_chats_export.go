@@ -57,7 +57,7 @@ func (b *pageBuilder) downloadsNote() string {
 	case b.controls == nil:
 		return ""
 	case b.DownloadsSince.IsZero():
-		return "For chat downloads, the exporter needs --web.enable-chat-downloads, authentication for remote readers, and a reachable stream."
+		return "For chat downloads, the exporter needs --web.enable-chat-downloads, an authenticated reader and a reachable stream."
 	case !b.hasDownloads():
 		return "The chats cannot be downloaded, because the stored events reach back only to " + b.moment(b.DownloadsSince) + "."
 	}

@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"iter"
@@ -39,7 +40,7 @@ func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 		"chats per hour, so a higher value only increases the live traffic.", demoChatsPerHour)).
 		Default("40").Float64()
 	address := cmd.Flag("web.listen-address", "Address (host:port) on which to serve the report, /metrics and the status page. If the "+
-		"port is in use, the demo picks a free port.").Default("127.0.0.1:9850").String()
+		"port is in use, the demo picks a free port.").Default(localWebAddress).String()
 	broker := cmd.Flag("nats.embedded.address", "Address (host:port) of the embedded NATS server. If the port is in use, the demo "+
 		"picks a free port.").
 		Default("127.0.0.1:4222").String()
@@ -79,7 +80,8 @@ func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 			return 1, fmt.Errorf("--web.listen-address: %w", err)
 		}
 		defer d.listener.Close()
-		d.report.chatDownloads = isLoopback(d.listener.Addr().String()) // The demo has no authentication, and can receive real events.
+		d.report.chatDownloads = true
+		d.report.demoToken = demoToken(rand.Text())
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
 		var live errgroup.Group

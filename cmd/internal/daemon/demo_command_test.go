@@ -4,6 +4,9 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/http"
+	"net/http/cookiejar"
+	"net/http/httptest"
 	"os"
 	"testing"
 	"time"
@@ -29,6 +32,7 @@ func TestDemoStoresItsHistoryAndPrintsItsAddresses(t *testing.T) {
 	address := output.find(t, `Open the report: (\S+)/report`)
 	natsURL := output.find(t, `  NATS server +(\S+)`)
 	waitUntilReady(t, address)
+	checkDemoDownloads(t, address, output.find(t, `Open the report: (\S+)`), output.find(t, `its likely cause: (\S+)`))
 
 	// The story is derived from the printed date, because a new week may have begun in the meantime.
 	zone, err := time.LoadLocation("Asia/Tokyo")
@@ -62,6 +66,37 @@ func TestDemoStoresItsHistoryAndPrintsItsAddresses(t *testing.T) {
 	left, err := os.ReadDir(tmp)
 	require.NoError(t, err)
 	assert.Empty(t, left)
+}
+
+// checkDemoDownloads checks that a browser can download chats after it has opened one of the printed links, and not otherwise.
+func checkDemoDownloads(t *testing.T, address string, links ...string) {
+	downloadAfter := func(link string) (status int) {
+		jar, err := cookiejar.New(nil)
+		require.NoError(t, err)
+		for _, target := range []string{link, address + "/report?format=chats&from=60d"} {
+			r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, target, http.NoBody)
+			require.NoError(t, err)
+			status, _ = proctest.Do(&http.Client{Jar: jar}, r)
+		}
+		return status
+	}
+	for _, link := range links {
+		assert.Equal(t, http.StatusOK, downloadAfter(link), link)
+	}
+	for _, path := range []string{"/", "/?token=", "/?token=wrong"} {
+		assert.Equal(t, http.StatusForbidden, downloadAfter(address+path), path)
+	}
+}
+
+func TestDemoAcceptsOnlyItsOwnToken(t *testing.T) {
+	downloads := chatDownloads{demoToken: "right"}
+	for token, want := range map[string]bool{"right": true, "wrong": false, "": false} {
+		inLink := httptest.NewRequest(http.MethodGet, "/report?token="+token, http.NoBody)
+		assert.Equal(t, want, downloads.Allow(inLink) == nil, "link with %q", token)
+		inCookie := httptest.NewRequest(http.MethodGet, "/report", http.NoBody)
+		inCookie.Header.Set("Cookie", demoCookie+"="+token)
+		assert.Equal(t, want, downloads.Allow(inCookie) == nil, "cookie with %q", token)
+	}
 }
 
 func TestLiveTrafficOfTheDemoHasTheTypePrefix(t *testing.T) {

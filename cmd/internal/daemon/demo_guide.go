@@ -10,7 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 )
 
-const demoGuide = `Open the report: http://%[1]s/report
+const demoGuide = `Open the report: http://%[1]s/report?token=%[9]s
 
 It shows last week for two simulated bots. On Monday, the bot shop had a bad release. On Friday, the LLM
 provider of the bot bank had an outage. To investigate the release, run in another terminal:
@@ -22,7 +22,7 @@ The second command exits with code 3, which means that the release made the KPIs
 
 The report's Segments table shows that the shop's "` + demoProblemSegment + `" users often need a human agent.
 
-An incident is open now. See its likely cause: http://%[1]s/#incidents
+An incident is open now. See its likely cause: http://%[1]s/?token=%[9]s#incidents
 
 Since a release of the bot bank at %[6]s, its tool %[7]q has been failing. For example chats, run:
 
@@ -52,5 +52,5 @@ func (d *daemon) printDemoGuide(w io.Writer, story demoStory, natsURL string, se
 		return strings.Join(slices.Concat(first, settings.SuggestedFlags(d.cfg), connection), " ")
 	}
 	fmt.Fprintf(w, demoGuide, d.listener.Addr(), cli.SuggestedProgram(), flags(story.releaseFlags()), d.pageOptions.SendCommand, natsURL,
-		story.incident.At.Format("15:04 MST"), story.incident.Tool, flags(story.incidentFlags()))
+		story.incident.At.Format("15:04 MST"), story.incident.Tool, flags(story.incidentFlags()), d.report.demoToken)
 }

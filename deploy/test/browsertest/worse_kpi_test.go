@@ -34,12 +34,12 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 		"--web.listen-address="+anyPort, "--receive.listen-address="+anyPort)
 	command.Env = append(os.Environ(), "TMPDIR="+t.TempDir())
 	p := proctest.Start(t, command)
-	demo := &proctest.Server{Process: p, Address: p.Find(regexp.MustCompile(`Open the report: http://(\S+)/report\n`))}
+	demo := &proctest.Server{Process: p, Address: p.Find(regexp.MustCompile(`Open the report: http://(\S+)/report\?token=\w+\n`))}
 	demo.Ready()
 	host, _, err := net.SplitHostPort(demo.Address)
 	require.NoError(t, err)
 	b := newTab(startChromium(t, chromium, host), t)
-	b.load(chromedp.Navigate(demo.URL() + "/report"))
+	b.load(chromedp.Navigate(p.Find(regexp.MustCompile(`Open the report: (\S+)\n`))))
 
 	t.Run("the open incident and its cause fit the first screen of a phone", func(t *testing.T) {
 		phone := newTab(b.ctx, t)

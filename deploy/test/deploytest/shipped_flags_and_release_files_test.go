@@ -69,11 +69,12 @@ func TestDocumentedFlagsExist(t *testing.T) {
 func TestShippedEnvironmentVariablesExist(t *testing.T) {
 	u := help(t)
 	name := regexp.MustCompile(`BOT_EXPORTER_[A-Z0-9_]+`)
+	const imageVariable = "BOT_EXPORTER_IN_IMAGE" // changes a default; see TestContainersReachTheExporterAndNATSWithoutASetting
 	seen := 0
 	walk(t, func(path string) {
 		for _, v := range name.FindAllString(read(t, path), -1) {
 			seen++
-			assert.True(t, u.env[v], "%s: no setting %s", path, v)
+			assert.True(t, u.env[v] || v == imageVariable, "%s: no setting %s", path, v)
 		}
 	}, ".env", ".service", "Dockerfile", "compose.yaml", "compose.mapping.yaml", "statefulset.yaml", "receiver.yaml", "chart.txt")
 	assert.Greater(t, seen, 5)
