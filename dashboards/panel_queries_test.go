@@ -192,7 +192,7 @@ var notShown = map[string]string{
 	"the cost includes it": "bot_llm_cache_write_tokens_total bot_llm_reasoning_tokens_total",
 	"not actionable": "bot_chats_open bot_events_waiting bot_exporter_stream_epoch bot_exporter_redelivered_messages_total bot_exporter_config_last_reload_success_timestamp_seconds " +
 		"bot_exporter_fold_duration_seconds bot_exporter_scrape_duration_seconds bot_events_clock_doubted_total",
-	"shown in panel titles": self.TimeZone.Name,
+	"shown in panel titles": self.TimeZone.Name + " " + self.TimeZoneOffset.Name,
 }
 
 func TestEveryMetricIsShown(t *testing.T) {

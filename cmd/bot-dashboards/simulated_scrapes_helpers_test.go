@@ -236,6 +236,8 @@ func exporterSamples(set *collectors.Set, at, last time.Time, first, messages in
 			add(d.Name, float64(last.Unix()))
 		case d == self.TimeZone:
 			add(d.Name, 1, "zone", "Europe/Berlin", "time_zone", "Europe/Berlin")
+		case d == self.TimeZoneOffset:
+			add(d.Name, 0) // the simulated holidays are days in UTC
 		case d == self.Series:
 			add(d.Name, float64(set.Samples()))
 		case d == self.SeriesLimit:

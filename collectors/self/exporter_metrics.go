@@ -81,6 +81,8 @@ var (
 	TimeZone = gauge("bot_exporter_time_zone_info",
 		"Always 1. Both labels show the time zone that is used for the KPIs.",
 		metric.Label{Name: "zone"}, metric.Label{Name: "time_zone"}) // duplicated because a cloud's "zone" target label can override ours
+	TimeZoneOffset = gauge("bot_exporter_time_zone_offset_seconds",
+		"Current offset from UTC of the time zone that is used for the KPIs. The alerting rules use it for holidays.")
 	SeriesLimit = gauge("bot_exporter_series_limit",
 		"Configured limit on the total number of series in all KPI metrics (limits.series).")
 	Advice = gauge("bot_exporter_stream_advice",
@@ -118,7 +120,7 @@ func Defs() []*metric.Def {
 		Mismatch, Epoch, BrokerLost, Redelivered, Partitions, Misplaced,
 		CheckpointAge, CheckpointDuration, CheckpointSize, CheckpointFailures, CheckpointRejected, WatermarkFailures,
 		ConfigReloaded, ConfigReloadTime, ApplyDuration, ScrapeDuration, BrokerClock, StalledUntil, OriginLag, TimeZone,
-		Series, SeriesLimit, Advice, Digest, DigestSequence,
+		TimeZoneOffset, Series, SeriesLimit, Advice, Digest, DigestSequence,
 	}
 }
 

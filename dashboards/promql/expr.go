@@ -228,6 +228,9 @@ func (e Expr) Mul(o Expr) Expr { return binary(e, "*", o, precMul) }
 // Div returns e / o. Use [Expr.Per] if the divisor can be 0.
 func (e Expr) Div(o Expr) Expr { return binary(e, "/", o, precMul) }
 
+// Mod returns the remainder of e divided by o.
+func (e Expr) Mod(o Expr) Expr { return binary(e, "%", o, precMul) }
+
 // Squared returns e ^ 2.
 func (e Expr) Squared() Expr { return e.Power(Number(2)) }
 

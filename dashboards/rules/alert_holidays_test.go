@@ -53,11 +53,13 @@ func TestRulesWithYearsOfHolidaysFitTheQueryLimitOfVictoriaMetrics(t *testing.T)
 	for week := range 90 {
 		dates = append(dates, time.Date(2027, time.January, 1+7*week, 0, 0, 0, 0, time.UTC).Format(time.DateOnly))
 	}
-	cfg, err := decodeConfig("time_zone: Europe/Berlin\nholidays: [" + strings.Join(dates, ", ") + "]")
-	require.NoError(t, err)
-	for _, a := range AlertRules(cfg) {
-		query, err := a.Expr.PromQL()
+	for _, zone := range []string{"", "time_zone: Europe/Berlin\n"} {
+		cfg, err := decodeConfig(zone + "holidays: [" + strings.Join(dates, ", ") + "]")
 		require.NoError(t, err)
-		require.LessOrEqual(t, len(query), maxQueryLen, a.Name)
+		for _, a := range AlertRules(cfg) {
+			query, err := a.Expr.PromQL()
+			require.NoError(t, err)
+			require.LessOrEqual(t, len(query), maxQueryLen, a.Name)
+		}
 	}
 }

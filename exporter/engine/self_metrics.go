@@ -107,6 +107,10 @@ var statusMetrics = []struct {
 	{self.Series, func(_ *Engine, s Status) float64 { return float64(s.Samples) }},
 	{self.SeriesLimit, func(e *Engine, _ Status) float64 { return float64(e.cfg.KPIs.MaxSeries) }},
 	{self.CheckpointAge, func(e *Engine, _ Status) float64 { return e.checkpointer.age().Seconds() }},
+	{self.TimeZoneOffset, func(e *Engine, _ Status) float64 {
+		_, offset := time.Now().In(e.cfg.KPIs.Session.Location).Zone()
+		return float64(offset)
+	}},
 }
 
 // statusCollector exports a Status as metrics.
