@@ -58,11 +58,16 @@ func startBroker(t *testing.T) *broker {
 	t.Cleanup(nc.Close)
 	b.js, err = jetstream.New(nc, jetstream.WithDefaultTimeout(proctest.Timeout))
 	require.NoError(t, err)
+	b.createEventStream(t)
+	return b
+}
+
+func (b *broker) createEventStream(t *testing.T) {
+	t.Helper()
 	var stream jetstream.StreamConfig
 	require.NoError(t, json.Unmarshal(read(t, "../nats/stream.json"), &stream))
-	_, err = b.js.CreateStream(t.Context(), stream)
+	_, err := b.js.CreateStream(t.Context(), stream)
 	require.NoError(t, err)
-	return b
 }
 
 // stored returns the stream's messages, starting at the given sequence number.
@@ -93,16 +98,16 @@ type bento struct {
 func (p *platform) run(t *testing.T, b *broker) *bento {
 	t.Helper()
 	health, address := freeAddress(t), freeAddress(t)
-	input := []string{"--set", "input.http_server.address=" + address}
+	var input []string
 	if p.replaceInput {
-		input = append([]string{"--set", `input={"http_server": {}}`}, input...)
+		input = []string{"--set", "input.type=http_server", "--set", "input.http_server.address=" + address}
 	}
 	run := &bento{
 		platform: p, health: "http://" + health + "/ready", url: "http://" + address + p.path, client: http.Client{Timeout: proctest.Timeout},
 		command: func() *exec.Cmd {
-			cmd := exec.Command(proctest.Tool(t, "BENTO"), append([]string{"-c", filepath.Join(p.name, p.name+".yaml"), "--set", "http.address=" + health}, input...)...)
+			cmd := exec.Command(proctest.Tool(t, "BENTO"), append([]string{"-c", filepath.Join(p.name, p.name+".yaml"), "--set", "http.enabled=true", "--set", "http.address=" + health}, input...)...)
 			cmd.Env = os.Environ()
-			for _, variable := range append([]string{"NATS_URL=" + b.URL()}, p.env...) {
+			for _, variable := range append([]string{"NATS_URL=" + b.URL(), "BRIDGE_ADDRESS=" + address}, p.env...) {
 				cmd.Env = append(cmd.Env, variable+"\r") // the bridge must tolerate the CR that Windows line endings leave
 			}
 			return cmd

@@ -41,8 +41,8 @@ func refusals(bridge *proctest.Process) int {
 // tests have no RabbitMQ, but NATS also redelivers a rejected message at once.
 func rasaFromStream(t *testing.T) string {
 	t.Helper()
-	const input = "input:\n  nats_jetstream: {urls: [\"${NATS_URL}\"], stream: SUPPORT, durable: bot-bridge, bind: true}\n\n"
-	text := regexp.MustCompile(`(?s)input:\n  kafka:.*?\n\n`).ReplaceAllLiteral(read(t, "rasa/rasa.yaml"), []byte(input))
+	const input = "input:\n  nats_jetstream: {urls: [\"${NATS_URL}\"], stream: SUPPORT, durable: bot-bridge, bind: true}\n  processors:"
+	text := regexp.MustCompile(`(?s)input:\n  kafka:.*?\n  processors:`).ReplaceAllLiteral(read(t, "rasa/rasa.yaml"), []byte(input))
 	config := filepath.Join(t.TempDir(), "rasa.yaml")
 	require.NoError(t, os.WriteFile(config, text, 0o600))
 	return config

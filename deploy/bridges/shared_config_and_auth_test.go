@@ -27,9 +27,11 @@ func TestBridgesShareIdenticalCommonPart(t *testing.T) {
 	}
 	require.Len(t, files, len(names))
 	common := func(name string) string {
-		_, text, found := strings.Cut(string(read(t, filepath.Join(name, name+".yaml"))), "# The rest of this file is the same in every bridge")
+		_, text, found := strings.Cut(string(read(t, filepath.Join(name, name+".yaml"))), "# The steps from here through the output are the same in every bridge")
 		require.True(t, found, name)
 		_, text, _ = strings.Cut(text, "\n")
+		text, _, _ = strings.Cut(text, stateSteps)
+		text = strings.NewReplacer("  processors: [resource: save_state]\n", "", "resource: save_state, ", "").Replace(text)
 		return strings.NewReplacer(`"/`+name+`"`, `"/NAME"`, "dead."+name+".", "dead.NAME.").Replace(text)
 	}
 	queueBridges := []string{"nats", "rasa"}
@@ -39,6 +41,43 @@ func TestBridgesShareIdenticalCommonPart(t *testing.T) {
 			assert.Equal(t, withoutRetries(t, common("nats")), common(name), name)
 		}
 	}
+}
+
+const stateSteps = "\n# These steps copy the cache named state"
+
+func TestBridgesWithStateShareIdenticalStateSteps(t *testing.T) {
+	steps := func(name string) string {
+		_, text, found := strings.Cut(string(read(t, filepath.Join(name, name+".yaml"))), stateSteps)
+		require.True(t, found, name)
+		return text
+	}
+	for _, name := range statefulBridges[1:] {
+		assert.Equal(t, steps(statefulBridges[0]), steps(name), name)
+	}
+}
+
+func TestBridgesListenOnlyOnLoopbackByDefault(t *testing.T) {
+	files, err := filepath.Glob("*/*.yaml")
+	require.NoError(t, err)
+	for _, file := range files {
+		config := string(read(t, file))
+		assert.Contains(t, config, "\nhttp:\n  enabled: false\n", "%s must turn off Bento's own port", file)
+		if strings.Contains(config, "  http_server:") {
+			assert.Contains(t, config, "  http_server:\n    address: ${BRIDGE_ADDRESS:127.0.0.1:8080}\n", file)
+		}
+	}
+}
+
+// A published port does not reach a container's loopback address.
+func TestContainersOfWebhookBridgesAreReachable(t *testing.T) {
+	guides, err := filepath.Glob("*/README.md")
+	require.NoError(t, err)
+	for _, guide := range append(guides, "README.md") {
+		for _, command := range regexp.MustCompile(`docker run .* -p .*`).FindAllString(string(read(t, guide)), -1) {
+			assert.Contains(t, command, " -p 127.0.0.1:8080:8080 -e BRIDGE_ADDRESS=:8080 ", guide)
+		}
+	}
+	assert.Contains(t, string(read(t, "../kubernetes/bridge.yaml")), `{name: BRIDGE_ADDRESS, value: ":8080"}`)
 }
 
 // withoutRetries converts the output of a bridge that reads a queue to the output of a webhook

@@ -6,7 +6,7 @@ metadata:
   name: bot-exporter-bridge
   labels: {app.kubernetes.io/name: bot-exporter-bridge}
 spec:
-  replicas: 1   # Some bridges keep the state of each chat in memory.
+  replicas: 1   # Some bridges cache the state of each chat in memory.
   selector:
     matchLabels: {app.kubernetes.io/name: bot-exporter-bridge}
   template:
@@ -34,6 +34,7 @@ spec:
           #   - nats sub "$BRIDGE_SUBJECTS" --queue=bot-bridge --no-context --wait=15m --dump=- | (/bento "$@" --set input.type=stdin; kill 0)
           #   - sh
           env:
+            - {name: BRIDGE_ADDRESS, value: ":8080"}
             - {name: GOMEMLIMIT, value: 460MiB}   # 90% of the memory limit
           envFrom:
             - secretRef: {name: bot-exporter-bridge}

@@ -9,9 +9,12 @@
 #   ${NATS_URL}
 #   ${BRIDGE_TOKEN}
 
+http:
+  enabled: false
+
 input:
   http_server:
-    address: 0.0.0.0:8080
+    address: ${BRIDGE_ADDRESS:127.0.0.1:8080}
     # Keep this longer than the timeouts of platforms and proxies. Senders that retry do so if they get no response,
     # but they may not retry the 408 response that Bento sends after this timeout.
     timeout: 2m
@@ -79,7 +82,7 @@ pipeline:
             # Remove quoted values from error messages, because they can contain message text.
             root = this.apply("events").catch(err -> throw(err.re_replace_all("(?s) *\\(?\".*| \\([^()]*\\)$", "")))
 
-        # The rest of this file is the same in every bridge, except for the bridge's name.
+        # The steps from here through the output are the same in every bridge, except for the bridge's name.
         - unarchive: {format: json_array}
         - mapping: |
             map id {

@@ -263,7 +263,7 @@ pipeline:
               "id": this.id, "index": e.index, "fields": e.value, "time": this.times.index(e.index),
             }.apply("event")).catch(err -> throw("event " + this.name + ": " + err.split(": ").index(-1)))
 
-        # The rest of this file is the same in every bridge, except for the bridge's name and the retries in the output.
+        # The steps from here through the output are the same in every bridge, except for the bridge's name and the retries in the output.
         - unarchive: {format: json_array}
         - mapping: |
             map id {

@@ -10,15 +10,25 @@
 #   ${KAFKA_URL}
 #   ${BOT}
 
+http:
+  enabled: false
+
 input:
   kafka:
     addresses: ["${KAFKA_URL}"]
     topics: [rasa_core_events]
     consumer_group: bot-exporter
     checkpoint_limit: 1 # store each event before reading the next, to preserve their order
+  processors:
+    - mapping: |
+        meta owner = "rasa/" + env("BOT").trim()
+        meta conversations = [(this.conversation_id | this.sender_id).not_null().string()].catch([])
+    - resource: restore_state
 
 cache_resources:
-  - label: chats
+  - label: state
+    memory: {default_ttl: 24h}
+  - label: bucket
     memory: {default_ttl: 24h}
 
 pipeline:
@@ -50,7 +60,7 @@ pipeline:
         # the user.
         - branch:
             processors:
-              - cache: {resource: chats, operator: get, key: '${! json("sender_id") }'}
+              - cache: {resource: state, operator: get, key: '${! json("sender_id") }'}
               - catch: [mapping: 'root = {}']
             result_map: meta known = this
         - mapping: |
@@ -143,7 +153,9 @@ pipeline:
                 _ => $human,
               },
             }
-        - cache: {resource: chats, operator: set, key: '${! json("sender_id") }', value: '${! @chat.format_json() }'}
+            meta conversation = this.sender_id.string()
+            meta state = @chat.format_json(no_indent: true).string()
+        - cache: {resource: state, operator: set, key: '${! @conversation }', value: '${! @state }'}
         - mapping: |
             map events {
               let bot = env("BOT").trim()
@@ -195,8 +207,11 @@ pipeline:
             }
             # Remove quoted values from error messages, because they can contain message text.
             root = this.apply("events").catch(err -> throw(err.re_replace_all("(?s) *\\(?\".*| \\([^()]*\\)$", "")))
+        # Pass the state to save_state in the output.
+        - mapping: |
+            root = if @owner != null && @chat != @known { this.append({"id": "", "type": "state", "data": {}}) }
 
-        # The rest of this file is the same in every bridge, except for the bridge's name and the retries in the output.
+        # The steps from here through the output are the same in every bridge, except for the bridge's name and the retries in the output.
         - unarchive: {format: json_array}
         - mapping: |
             map id {
@@ -235,7 +250,7 @@ output:
       Content-Type: application/cloudevents+json
       Nats-Msg-Id: ${! json("source") } ${! json("id") }
     max_in_flight: 1 # publish one event at a time, to preserve their order
-  processors: [split: {}] # publish the events of a message separately, so that none overtakes a refused event
+  processors: [resource: save_state, split: {}] # publish the events of a message separately, so that none overtakes a refused event
   # drop_on drops nothing without conditions, but it holds back the next event until NATS has stored the current one.
   drop_on:
     output:
@@ -264,3 +279,95 @@ output:
                               - sleep: {duration: 2s}
                               # Bento has no processor that exits. In a container, it is PID 1, which only the second signal ends.
                               - command: {name: /bin/sh, args_mapping: 'root = ["-c", "kill -KILL $PPID; kill -HUP $PPID"]'}
+
+# These steps copy the cache named state to the NATS key-value bucket bot_bridges and back, so that a restart loses nothing.
+# They use the JetStream API, because Bento's nats_kv cache can neither create a bucket nor start without it.
+processor_resources:
+  # Restores the state of each conversation in the list @conversations, unless it is in memory.
+  - label: restore_state
+    branch:
+      request_map: root = @conversations.unique().not_empty().catch(deleted())
+      processors:
+        - unarchive: {format: json_array}
+        - for_each:
+            - mapping: meta conversation = this
+            - cache: {resource: state, operator: get, key: '${! @conversation }'}
+            - catch:
+                - mapping: |
+                    meta subject = "$JS.API.STREAM.MSG.GET.KV_bot_bridges"
+                    meta retries = 10
+                    root.last_by_subj = "$KV.bot_bridges." + (@owner + "/" + @conversation.string()).hash("sha256").encode("hex")
+                - resource: bucket_request
+                - switch:
+                    - check: this.message.data != null
+                      processors:
+                        - cache: {resource: state, operator: add, key: '${! @conversation }', value: '${! this.message.data.decode("base64").parse_json().state }'}
+                    - check: this.error.err_code == 10059 # stream not found
+                      processors: [resource: create_bucket]
+        - catch: []
+        - archive: {format: lines} # a branch must end with one message
+
+  - label: create_bucket
+    try:
+      - mapping: |
+          meta subject = "$JS.API.STREAM.CREATE.KV_bot_bridges"
+          meta retries = 0
+          meta bucket = {
+            "name": "KV_bot_bridges",
+            "subjects": ["$KV.bot_bridges.>"],
+            "max_age": "24h".parse_duration(),
+            "max_msgs": 1000000,
+            "max_msgs_per_subject": 1,
+            "allow_direct": true,
+            "allow_rollup_hdrs": true,
+          }
+          root = @bucket.assign({"num_replicas": 3})
+      - resource: bucket_request
+      - switch:
+          - check: this.error != null # NATS has fewer than three servers
+            processors: [mapping: root = @bucket, resource: bucket_request]
+
+  # Stores and removes the state that the pipeline has added to the events.
+  - label: save_state
+    switch:
+      - check: this.type == "state"
+        processors:
+          - mapping: |
+              meta subject = "$KV.bot_bridges." + (@owner + "/" + @conversation.string()).hash("sha256").encode("hex")
+              root = {"id": uuid_v4(), "state": @state} # NATS deduplicates by the ID
+          - resource: bucket_request
+          - mapping: root = deleted()
+
+  # Sends a request to @subject, and returns the reply or {}. After a failure, the bridge uses only its memory for a minute,
+  # because each request without permission would delay the events until it times out.
+  - label: bucket_request
+    for_each:
+      - catch: [] # a cache miss is no failed attempt
+      - branch:
+          processors:
+            - cache: {resource: bucket, operator: get, key: status}
+            - catch: [mapping: root = "unknown"]
+          result_map: meta status = content().string()
+      - switch:
+          - check: '@status == "failed"'
+            processors: [mapping: 'root = {}']
+          - processors:
+              - while: # wait for NATS only if the bucket has worked before
+                  at_least_once: true
+                  check: 'errored() && @status == "works" && @retries.or(0) > 0 && !error().or("").contains("connection closed")'
+                  processors:
+                    - catch:
+                        - log: {level: WARN, message: 'Failed to read the NATS bucket bot_bridges; retrying: ${! error() }'}
+                        - sleep: {duration: 1s}
+                        - mapping: meta retries = @retries - 1
+                    - nats_request_reply: *nats
+              - try:
+                  # These errors are expected: message not found, stream not found, stream exists, and too few servers for the replicas.
+                  - mapping: root = if ![null, 10037, 10059, 10058, 10074, 10005].contains(this.error.err_code) { throw(this.error.description) }
+                  - cache: {resource: bucket, operator: set, key: status, value: works}
+              - catch:
+                  - log:
+                      level: WARN
+                      message: 'Failed to use the NATS bucket bot_bridges, so a restart would lose the state of conversations: ${! error() }; check the permissions of the NATS user'
+                  - cache: {resource: bucket, operator: set, key: status, value: failed, ttl: 1m}
+                  - mapping: root = {}
