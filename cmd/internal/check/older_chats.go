@@ -45,9 +45,50 @@ func (c *checker) readOlderMessages(ctx context.Context, nc *nats.Conn, source j
 	if ctx.Err() != nil { // Ctrl-C only ends --follow.
 		ctx = context.WithoutCancel(ctx)
 	}
-	return jetstream.ReadLast(ctx, nc, source, uint64(c.trial.messages)+olderMessages, 0, func(m stream.Message) {
-		c.longer.checkForeign(position{}, &m)
+	limit := c.trial.messages + olderMessages
+	err := jetstream.ReadLast(ctx, nc, source, uint64(limit), 0, func(m stream.Message) {
+		var where position
+		where.Stream, where.Sequence = m.Origin()
+		c.longer.checkForeign(where, &m)
 	})
+	if err != nil || c.longer.trial.messages >= limit {
+		return err
+	}
+	reader, err := jetstream.NewReader(ctx, nc, source)
+	if err != nil {
+		return err
+	}
+	info, err := reader.Check(ctx, stream.Position{})
+	c.longer.trial.unknown.isWhole = info.First <= 1 && (info.Cursor == nil || info.Cursor.HasAllChats)
+	return err
+}
+
+// eventKey identifies an event in two readings of an input.
+type eventKey struct {
+	where position
+	chat  uint64
+	kind  event.Kind
+}
+
+func (p *pendingRejection) key() eventKey {
+	where := p.where
+	where.Subject = ""
+	return eventKey{where, p.chat, p.kind}
+}
+
+// certainRejections returns the skipped events that the exporter rejects, because it knows no more about their chats than this checker.
+func (c *checker) certainRejections(isStream bool, retention time.Duration) map[eventKey]bool {
+	u := &c.trial.unknown
+	areNamedLate := u.chatsAreNamedLate() && !u.isMostlyUnsorted()
+	lost := map[eventKey]bool{}
+	for _, p := range u.pending {
+		isForgotten := isStream && u.timelines[p.chat].appearedAt > retention
+		startsLater := areNamedLate && u.isKnown[p.chat]
+		if !p.isStray && (u.isWhole || isForgotten || startsLater) {
+			lost[p.key()] = true
+		}
+	}
+	return lost
 }
 
 // classifyChats returns the chats whose skipped messages cannot belong to a chat from before the input. It also returns the late
@@ -108,7 +149,9 @@ func (c *checker) rejectPending() {
 	}
 	evidence := cmp.Or(c.longer, c)
 	lacksChats := !evidence.trial.unknown.hasChat && !evidence.hasOnlyFewFollowUps()
-	isNew, isSuspect := evidence.classifyChats(c.kpis.Session.OriginRetention())
+	retention := c.kpis.Session.OriginRetention()
+	isNew, isSuspect := evidence.classifyChats(retention)
+	isLost := evidence.certainRejections(c.longer != nil, retention)
 	u := &c.trial.unknown
 	for _, p := range u.pending {
 		isLate := c.isLate(&p) || isSuspect[p.chat] && p.kind == event.MessageUser
@@ -116,7 +159,7 @@ func (c *checker) rejectPending() {
 			u.late[p.chat] = true
 			u.suspectsLate = u.suspectsLate || isNew[p.chat] || isSuspect[p.chat]
 		}
-		if !lacksChats && !isNew[p.chat] {
+		if !lacksChats && !isNew[p.chat] && !isLost[p.key()] {
 			continue
 		}
 		u.unskip(p.kind)

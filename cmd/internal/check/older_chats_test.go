@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/check/explain"
@@ -254,4 +255,30 @@ func TestRequestsThatPrecedeTheirChatsAreCounted(t *testing.T) {
 	out := transcript(t, input, args, "")
 	require.Contains(t, out, "30 handover requests (30 accepted)")
 	require.NotContains(t, out, "Possible problem")
+}
+
+func TestWholeStreamExcusesNoEventThatTheExporterRejects(t *testing.T) {
+	flags := " --mapping.file=" + testutil.TempFile(t, "m.jq", ".")
+	events := append(dialog(1, "old", "", ""), sampleEvent{5, "of the help desk", "handover.requested", ""})
+	source := serveTeamStream(t, sampleWith(10, allNames, nil)+sampleWith(10, "", events))
+	requireTotals(t, "", source+flags, 4, 1)
+	requireTotals(t, "", source+flags+" --last=3", 2, 1)
+
+	nc, err := nats.Connect(source[strings.LastIndex(source, "=")+1:])
+	require.NoError(t, err)
+	defer nc.Close()
+	js, err := nc.JetStream()
+	require.NoError(t, err)
+	require.NoError(t, js.PurgeStream("TEAM", &nats.StreamPurgeRequest{Sequence: 2}, nats.Context(t.Context())))
+	require.Contains(t, transcript(t, "", source+flags+" --last=3", ""), "left out", "the chat can have begun in a deleted message")
+}
+
+func TestEventsBeforeTheStartOfMostChatsAreRejected(t *testing.T) {
+	var events []sampleEvent
+	for n := range 5 {
+		chat := fmt.Sprint("early", n)
+		events = append(events, sampleEvent{n + 2, chat, "message.user", ""}, sampleEvent{n + 2, chat, "chat.started", allNames})
+	}
+	events = append(events, dialog(1, "old", "", "")...)
+	requireTotals(t, sampleWith(10, "", events), "- --mapping.file="+testutil.TempFile(t, "m.jq", "."), 5, 4)
 }
