@@ -1,6 +1,11 @@
 package session
 
-import "github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
+import (
+	"strings"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
+)
 
 // A mapped chat whose user no event has named has an anonymous user, who is identified by the chat's key. If an event names the user
 // later, that person replaces the anonymous user. A counter cannot take a user back, so an anonymous user is counted as new only when
@@ -27,10 +32,40 @@ func (t *State) assumeAnonymous(f *Fact, c *chat) table.Key {
 		return c.user
 	}
 	user := anonymousUser(t.keyOf(f))
+	t.forgetIfStale(user)
 	if _, returns := t.anonymousRecord(user); returns && c != nil {
 		t.keepPerson(f.chat, user) // see isUncounted
 	}
 	return user
+}
+
+// isStale reports whether a person is anonymous, and is too old for any rolling window or repeat contact, and for an open chat.
+func (t *State) isStale(user table.Key, p *person) bool {
+	if !isAnonymous(user) {
+		return false
+	}
+	longest := max(t.cfg.RecontactWindow+t.cfg.MaxPast, time.Duration(t.originRetention))
+	for _, window := range t.cfg.Windows {
+		longest = max(longest, window)
+	}
+	return p.hour+uint32(longest/time.Hour) <= t.users.hour
+}
+
+// forgetIfStale removes a stale anonymous user, except on a messenger, where the chat's ID is the person's address.
+func (t *State) forgetIfStale(user table.Key) {
+	p, ok := t.users.persons.Get(user)
+	if !ok || !t.isStale(user, &p) {
+		return
+	}
+	if id, ok := t.anonymousRecord(user); ok {
+		record, _ := t.users.known.Get(id)
+		_, channel := t.pairs.Labels(t.users.groups[record.group()].pair)
+		if t.chats.userSessions[strings.ToLower(channel)] {
+			return
+		}
+		t.users.erase(id)
+	}
+	t.users.persons.Delete(user)
 }
 
 // isUncounted reports whether chat i is the first chat of an anonymous user. Later chats have an entry in t.contacts.
@@ -73,6 +108,7 @@ func (t *State) uncountedUser(i uint32) *Client {
 // argument is the user that the open chat had before the event.
 func (t *State) replaceAnonymous(f *Fact, named identity, previous table.Key) {
 	anonymous := anonymousUser(t.keyOf(f))
+	t.forgetIfStale(anonymous)
 	from, ok := t.anonymousRecord(anonymous)
 	if !ok {
 		return

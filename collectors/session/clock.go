@@ -110,6 +110,9 @@ func (t *State) advance(now, dayClock int64) *Fact {
 	}
 	f := t.reset(&t.none)
 	if shard, swept := t.users.advance(t.clock); swept {
+		for _, user := range t.users.persons.KeysIf(shard, t.isStale) {
+			t.forgetIfStale(user)
+		}
 		t.handled.expire(shard, t.clock)
 		t.failures.expire(t.clock - t.ratings.window)
 	}

@@ -1,6 +1,7 @@
 package mapping
 
 import (
+	"fmt"
 	"maps"
 	"strings"
 	"testing"
@@ -126,4 +127,43 @@ func TestAnonymousUserIsErasedByTheChatIDOrAfterALoginByTheUserID(t *testing.T) 
 	assert.Equal(t, session.Erased{Users: 1, Days: 1, Chats: 1, Persons: 1, Origins: 1}, erase("shop", []string{"web"}, "ada"))
 	assert.Zero(t, erase("shop", []string{"web"}, "2"))
 	assert.Zero(t, c.total("bot_users_active"))
+}
+
+func TestAnonymousUserIsForgottenAfterTheLongestWindowExceptOnAMessenger(t *testing.T) {
+	for _, tc := range []struct {
+		channel, user  string
+		days, newUsers int
+	}{{"web", "", 29, 1}, {"web", "", 30, 2}, {"web", " user=ada", 30, 1}, {"whatsapp", "", 30, 1}} {
+		t.Run(fmt.Sprint(tc), func(t *testing.T) {
+			c := newCounter(t, collectors.Defaults())
+			visit := func() {
+				c.say("0s message.user bot=shop channel=" + tc.channel + tc.user)
+				c.say("0s chat.ended")
+			}
+			visit()
+			for range tc.days {
+				c.say("24h custom chat= bot=shop channel=web")
+			}
+			c.restart()
+			visit()
+			assert.Equal(t, tc.newUsers, c.total("bot_users_new_total"))
+			assert.Equal(t, 1, c.total("bot_users_active", `window="30d"`))
+		})
+	}
+}
+
+func TestAnonymousUserWhoNeverReturnsLeavesTheState(t *testing.T) {
+	c := newCounter(t, collectors.Defaults())
+	c.say("0s message.user bot=shop channel=web chat=1")
+	c.say("0s message.user bot=shop channel=whatsapp chat=2")
+	c.restart()
+	for range 31 {
+		c.say("24h custom chat= bot=shop channel=web")
+	}
+	for range 1024 { // Each message sweeps one shard.
+		c.say("1h custom chat= bot=shop channel=web")
+	}
+	erase := c.set.Eraser()
+	assert.Zero(t, erase("shop", []string{"web"}, "1"))
+	assert.Equal(t, session.Erased{Users: 1, Persons: 1}, erase("shop", []string{"whatsapp"}, "2"))
 }

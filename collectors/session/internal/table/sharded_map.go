@@ -220,6 +220,17 @@ func (m *Map[V]) DeleteIf(shardIndex int, drop func(*V) bool) {
 	p.shrink()
 }
 
+// KeysIf returns the keys in one shard whose entries match.
+func (m *Map[V]) KeysIf(shardIndex int, match func(Key, *V) bool) (keys []Key) {
+	slots := m.shards[shardIndex].slots
+	for i := range slots {
+		if slots[i].key != (Key{}) && match(slots[i].key, &slots[i].val) {
+			keys = append(keys, slots[i].key)
+		}
+	}
+	return keys
+}
+
 // Reset removes all entries and releases their memory.
 func (m *Map[V]) Reset() { *m = Map[V]{} }
 
