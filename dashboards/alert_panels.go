@@ -57,13 +57,13 @@ var severityMapping = dashboard.ValueMapping{ValueMap: &dashboard.ValueMap{Type:
 	}}}
 
 // firingAlerts selects our firing alerts that match the dashboard's variables. Exporter alerts have no
-// bot label, so the matchers also accept empty values.
+// bot label, so the matchers also accept empty values. Another team's alert has no module label.
 func (b *board) firingAlerts() promql.Selector {
 	matchers := []string{promql.SelectedOrEmpty(promql.Job)}
 	if b.UID != healthUID {
 		matchers = append(matchers, promql.SelectedOrEmpty(metric.Bot), promql.SelectedOrEmpty(metric.Channel))
 	}
-	return promql.Scope{Target: matchers}.Of(alerts).Is(alertState, "firing").Like(alertName, "Bot.+")
+	return promql.Scope{Target: matchers}.Of(alerts).Is(alertState, "firing").Like(alertName, "Bot.+").Not(alertModule, "")
 }
 
 // alertCount shows the number of firing alerts by severity. If Prometheus does not evaluate our

@@ -128,7 +128,7 @@ func TestDefaultThresholdIsDrawnOnlyWhileItMatters(t *testing.T) {
 		return slices.Compact(chartLines(t, chart, h, time.Hour, usualHistoryEnd, ".*")[thresholdLine])
 	}
 	fire := func(rule string) {
-		h.Load(t, 5*time.Minute, `ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="`+rule+`"} _x59 1 1`)
+		h.Load(t, 5*time.Minute, `ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",module="chats",baseline="`+rule+`"} _x59 1 1`)
 	}
 	assert.Empty(t, threshold(), "without data")
 	h.Load(t, 5*time.Minute, `bot_fallbacks_total 1+1x60`)

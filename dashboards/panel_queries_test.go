@@ -51,7 +51,7 @@ func TestQueriesAreShort(t *testing.T) {
 	const perLateAnswers = 130  // a count of missed handovers subtracts the late answers
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		if strings.Contains(where, "/Firing alerts/") { // most of this query finds the likely cause, and the time range of each link
-			require.LessOrEqual(t, queryLength(q.Expr), 1618, where)
+			require.LessOrEqual(t, queryLength(q.Expr), 1629, where)
 			return
 		}
 		if *q.LegendFormat == "above usual" { // this query has three counters in two periods, and looks for an incident

@@ -17,9 +17,11 @@ func TestAlertListShowsTheLikelyCauseAndKeepsEveryAlert(t *testing.T) {
 		`"BotFallbackRateHigh",bot="shop",channel="web"`, `"BotFallbackRateHigh",bot="shop",channel="app"`,
 		`"BotCSATDropped",bot="shop",channel="web"`, `"BotSilent",bot="shop",channel="web"`, `"BotExporterLagging"`,
 	} {
-		past.Load(t, time.Minute, `ALERTS{alertstate="firing",alertname=`+alert+"} 1")
-		past.Load(t, time.Minute, "ALERTS_FOR_STATE{alertname="+alert+"} 100")
+		past.Load(t, time.Minute, `ALERTS{alertstate="firing",module="chats",alertname=`+alert+"} 1")
+		past.Load(t, time.Minute, `ALERTS_FOR_STATE{module="chats",alertname=`+alert+"} 100")
 	}
+	past.Load(t, time.Minute, `ALERTS{alertstate="firing",alertname="BotnetTrafficDetected"} 1`) // another team's alert
+	past.Load(t, time.Minute, `ALERTS_FOR_STATE{alertname="BotnetTrafficDetected"} 100`)
 	for i, found := range []string{
 		`kpi="fallback",channel="web"`, `kpi="fallback",channel="web",cause="x"`, `kpi="fallback",channel="web",cause="y"`,
 		`kpi="fallback",channel="app"`, `kpi="fallback",channel="sms",cause="z"`, `kpi="csat",channel="web",cause="w"`,

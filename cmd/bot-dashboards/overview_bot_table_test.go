@@ -108,7 +108,8 @@ func (c botCounters) history(bot, channel string) (past promtest.History) {
 // firing returns the series of an alert that fires at the end of the history.
 func firing(name, bot, channel string) prom.Series {
 	return prom.Series{Floats: []prom.FPoint{{T: botTableEnd.UnixMilli(), F: 1}}, Metric: labels.FromStrings(
-		model.MetricNameLabel, "ALERTS", "alertstate", "firing", "alertname", name, "bot", bot, "channel", channel).WithoutEmpty()}
+		model.MetricNameLabel, "ALERTS", "alertstate", "firing", "alertname", name, "module", "chats",
+		"bot", bot, "channel", channel).WithoutEmpty()}
 }
 
 func TestBotTableRanksAlertsFirstAndThenTraffic(t *testing.T) {

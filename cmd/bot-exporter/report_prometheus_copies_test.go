@@ -123,7 +123,7 @@ func TestReportSelectorKeepsOnlyTheAlertsOfItsInstallation(t *testing.T) {
 		`bot="own",job="j",namespace="prod"`, `bot="oldrules",job="j"`, `bot="budget"`,
 		`bot="foreign1",job="j",namespace="test"`, `bot="foreign2",job="k"`, `bot="foreign3"`, `bot="foreign4",namespace="test"`,
 	} {
-		scrapedTarget{labels, 0, 3, 4}.write(&page, `ALERTS{alertname="BotSilent",alertstate="firing",`, constantly(1))
+		scrapedTarget{labels, 0, 3, 4}.write(&page, `ALERTS{alertname="BotSilent",alertstate="firing",module="chats",`, constantly(1))
 	}
 	server := prometheusWith(t, page.String())
 	for _, selector := range []string{`namespace="prod"`, `pod="a"`, `job="j",env=~"li.+"`, `env!=""`, `pod!~"b|c"`} {

@@ -2,6 +2,7 @@ package promql
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -18,7 +19,8 @@ import (
 var (
 	alertName      = metric.Label{Name: "alertname"}
 	alertState     = metric.OneOf("alertstate", "pending", "firing")
-	alerts         = &metric.Def{Name: "ALERTS", Type: metric.TypeGauge, Labels: []metric.Label{alertName, alertState, metric.Bot}}
+	alertModule    = metric.Label{Name: "module"}
+	alerts         = &metric.Def{Name: "ALERTS", Type: metric.TypeGauge, Labels: []metric.Label{alertName, alertState, alertModule, metric.Bot}}
 	rulesEvaluated = &metric.Def{Name: Job.Name + ":" + self.Ready.Name + ":min", Type: metric.TypeGauge}
 )
 
@@ -41,7 +43,7 @@ func (s Scope) Alerts(length time.Duration, countStarts bool) (string, error) {
 		e = e.Unless(s.unselected(self.Ready, Job), Job)
 		return s.withoutOtherBudgets(e)
 	}
-	firing := ofRules.Of(alerts).Is(alertState, "firing").Like(alertName, "Bot.+")
+	firing := ofRules.Of(alerts).Is(alertState, "firing").Like(alertName, "Bot.+").Is(alertModule, alertModules()...)
 	weight := Number(300)
 	fired := own(firing).Max(alertName, metric.Bot)
 	if countStarts {
@@ -50,6 +52,15 @@ func (s Scope) Alerts(length time.Duration, countStarts bool) (string, error) {
 	}
 	rules := Number(0).Mul(ofRules.Of(rulesEvaluated).EachOver("last_over_time", For(length)).Aggregate("count"))
 	return weight.Mul(fired.Over("count_over_time", For(length), step)).Or(rules).PromQL()
+}
+
+// alertModules returns the values that the label module has in our alerts. Another team's alert can have the same prefix and label.
+func alertModules() (names []string) {
+	for _, m := range collectors.Catalog() {
+		names = append(names, strings.TrimPrefix(m.Dashboard, "bot-"))
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // ifLabelExists returns matchers that also accept the series without their label, because rules drop most target labels.

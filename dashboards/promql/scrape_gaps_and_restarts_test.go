@@ -128,7 +128,7 @@ func TestAlertsReportsFiringTimeAndCount(t *testing.T) {
 		`alertname="BotSilent",alertstate="pending",bot="shop",channel="web"`:  "_x1490 1x9 stale",
 		`alertname="Watchdog",alertstate="firing"`:                             "1x2880",
 	} {
-		history.Load(t, time.Minute, "ALERTS{"+labels+"} "+values)
+		history.Load(t, time.Minute, `ALERTS{module="chats",`+labels+"} "+values)
 	}
 	for began, want := range map[bool]string{false: `{alertname="BotSilent", bot="shop"} => 3000 `, true: `{alertname="BotSilent", bot="shop"} => 2 `} {
 		t.Run(fmt.Sprint("countStarts=", began), func(t *testing.T) {
