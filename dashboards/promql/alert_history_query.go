@@ -20,7 +20,8 @@ var (
 	alertName      = metric.Label{Name: "alertname"}
 	alertState     = metric.OneOf("alertstate", "pending", "firing")
 	alertModule    = metric.Label{Name: "module"}
-	alerts         = &metric.Def{Name: "ALERTS", Type: metric.TypeGauge, Labels: []metric.Label{alertName, alertState, alertModule, metric.Bot}}
+	alertLabels    = []metric.Label{alertName, alertState, alertModule, metric.Bot}
+	alerts         = &metric.Def{Name: "ALERTS", Type: metric.TypeGauge, Labels: alertLabels}
 	rulesEvaluated = &metric.Def{Name: Job.Name + ":" + self.Ready.Name + ":min", Type: metric.TypeGauge}
 )
 
