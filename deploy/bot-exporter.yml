@@ -58,7 +58,8 @@ dedup:
   max_ids: 1000000
 
 time:
-  # IANA time zone, such as Europe/Rome, that determines the hours, days and months in the KPIs.
+  # IANA time zone, such as Europe/Rome, that determines the hours, days and months in the KPIs. If
+  # it is not set, a data directory keeps its zone. Otherwise, the variable TZ applies.
   zone: UTC
   # Maximum age of an event when NATS stores it. An older event is counted at the time when it was
   # stored, instead of at its own timestamp.

@@ -54,7 +54,7 @@ func TestCommandTranscriptsMatchGoldenFile(t *testing.T) {
 	snap, err := os.ReadFile("../../exporter/storage/testdata/format3.snap")
 	require.NoError(t, err)
 	t.Chdir(t.TempDir())
-	t.Setenv("TZ", "")      // Commands warn if TZ is set.
+	t.Setenv("TZ", "")      // Commands take their time zone from TZ.
 	t.Setenv("GOGC", "100") // Otherwise, the chats command would change the GC setting of the test process.
 	require.NoError(t, os.MkdirAll("state/checkpoints", 0o700))
 	other, damaged := []byte(string(snap)), []byte(string(snap))

@@ -34,6 +34,17 @@ const (
 	web          = "web"
 )
 
+// SetDefault is like [Config.Set], but keeps a value that the user has set explicitly.
+func (c *Config) SetDefault(name, value string) error {
+	explicit := c.explicit
+	if slices.Contains(explicit, name) {
+		return nil
+	}
+	err := c.Set(name, value)
+	c.explicit = explicit
+	return err
+}
+
 // InheritFrom returns a copy of c in which the settings that affect the metrics are taken from an
 // exporter's fingerprint, except for those that the user has set explicitly.
 func (c Config) InheritFrom(fingerprint string) Config {

@@ -1,11 +1,10 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
-	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
@@ -25,6 +24,7 @@ type SettingFlags struct {
 	// MappingOnCommandLine is false if there is no mapping, or if it comes from the environment or a checkpoint.
 	MappingOnCommandLine bool
 	stored               engine.Checkpoint // the header of the checkpoint that Config has read, if any
+	keptZone             string            // see KeepZoneOf
 }
 
 // AddConfigFlag adds --config.file.
@@ -111,26 +111,12 @@ func (f *SettingFlags) Config(warn WarnFunc) (config.Config, error) {
 			return cfg, fmt.Errorf("--storage.path=%s: %w", *f.storagePath, err)
 		}
 	}
-	return cfg, cfg.Validate()
-}
-
-// WarnIfTZIgnored warns if TZ names a zone other than UTC and no time zone is configured.
-// Containers usually get their time zone from TZ, but it does not affect the days and hours of the
-// KPIs.
-func (f *SettingFlags) WarnIfTZIgnored(cfg config.Config, warn WarnFunc) {
-	tz := os.Getenv("TZ")
-	now := time.Now()
-	if tz == "" || *f.Values["time.zone"] != "" || cfg.KPIs.Session.Location != time.UTC {
-		return
-	}
-	// Check now and in six months, because a zone such as Europe/London differs from UTC only in
-	// summer.
-	for _, t := range []time.Time{now, now.AddDate(0, 6, 0)} {
-		if _, offset := t.Local().Zone(); offset != 0 {
-			warn(fmt.Sprintf("TZ=%s does not affect the KPIs, which use UTC for days and hours; set --time.zone to use another time zone", tz))
-			return
+	if f.stored.Fingerprint == "" {
+		if err := cfg.SetDefault("time.zone", cmp.Or(f.keptZone, zoneFromTZ())); err != nil {
+			warn("ignoring the variable TZ: " + err.Error())
 		}
 	}
+	return cfg, cfg.Validate()
 }
 
 // CheckpointDir returns the directory under --storage.path that holds the checkpoints and the

@@ -48,7 +48,6 @@ func (f *Flags) NewEvents(std console.Stdio, name string) (*input.Events, error)
 	}
 	var errs [4]error
 	in.Config, errs[0] = f.Settings.Config(f.WarnConfig)
-	f.Settings.WarnIfTZIgnored(in.Config, f.WarnConfig)
 	f.broker.InheritStream(f.Settings)
 	in.Stream, errs[1] = f.broker.SourceOptionsFor(in.Config)
 	in.Config.Partition, _, errs[2] = f.partition.Apply(&in.Stream)

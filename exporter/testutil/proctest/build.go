@@ -40,7 +40,7 @@ func BuildOnce(t testing.TB, name string, build func(dir string) error) string {
 
 // Main runs a package's tests and then removes the directories of BuildOnce. Call it from TestMain.
 func Main(m *testing.M) (code int) {
-	_ = os.Unsetenv("TZ") // The program would warn about it, and many tests expect no warning.
+	_ = os.Unsetenv("TZ") // The program would take its time zone from it.
 	// The test process keeps the GOGC that make has set, but the programs that it starts must use their own tuning.
 	_ = os.Unsetenv("GOGC")
 	code = m.Run()

@@ -31,7 +31,7 @@ var logNoise = regexp.MustCompile(`time=\S+ (level=\S+) source=\S+`)
 // error after "!", and the exit code. The line may end with "< FILE", and then with "| grep REGEXP" to filter the output.
 func RunLine(t *testing.T, register Register, line string) string {
 	t.Helper()
-	// The commands would warn about TZ. Parallel tests cannot call t.Setenv.
+	// The commands would take their time zone from TZ. Parallel tests cannot call t.Setenv.
 	require.NoError(t, os.Unsetenv("TZ"))
 	line, pattern, _ := strings.Cut(line, " | grep ")
 	line, file, _ := strings.Cut(line, " < ")
