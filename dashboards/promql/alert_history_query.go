@@ -36,15 +36,16 @@ func (s Scope) Alerts(length time.Duration, countStarts bool) (string, error) {
 	s = Scope{Target: s.Target, Installation: DefaultInstallation}
 	ofRules := Scope{Target: ifLabelExists(s.Target), Installation: DefaultInstallation}
 	own := func(series Selector) Expr {
+		e := withoutForeignAlerts(series)
 		if len(s.Target) == 0 {
-			return series.Each()
+			return e
 		}
 		// The alerts of older rules have only the label job.
-		e := series.Each().Unless(s.unselected(self.Ready, DefaultInstallation...), DefaultInstallation...)
+		e = e.Unless(s.unselected(self.Ready, DefaultInstallation...), DefaultInstallation...)
 		e = e.Unless(s.unselected(self.Ready, Job), Job)
 		return s.withoutOtherBudgets(e)
 	}
-	firing := ofRules.Of(alerts).Is(alertState, "firing").Like(alertName, "Bot.+").Is(alertModule, alertModules()...)
+	firing := ofRules.Of(alerts).Is(alertState, "firing").Like(alertName, "Bot.+")
 	weight := Number(300)
 	fired := own(firing).Max(alertName, metric.Bot)
 	if countStarts {
@@ -53,6 +54,13 @@ func (s Scope) Alerts(length time.Duration, countStarts bool) (string, error) {
 	}
 	rules := Number(0).Mul(ofRules.Of(rulesEvaluated).EachOver("last_over_time", For(length)).Aggregate("count"))
 	return weight.Mul(fired.Over("count_over_time", For(length), step)).Or(rules).PromQL()
+}
+
+// withoutForeignAlerts drops other teams' alerts. The alerts that release 0.1.0 stored have no module, but an exporter's job.
+func withoutForeignAlerts(series Selector) Expr {
+	exporters := Scope{}.Of(self.Ready).EachOver("last_over_time", "1d")
+	ofFirstRelease := series.Is(alertModule, "").Each().And(exporters, Job)
+	return series.Is(alertModule, alertModules()...).Each().Or(ofFirstRelease)
 }
 
 // alertModules returns the values that the label module has in our alerts. Another team's alert can have the same prefix and label.

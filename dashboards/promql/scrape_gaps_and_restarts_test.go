@@ -181,3 +181,15 @@ func TestReportHasTheDailyMessagesOfItsOwnDay(t *testing.T) {
 		}
 	}
 }
+
+func TestAlertsWithoutAModuleAreOursOnlyInAnExportersJob(t *testing.T) {
+	var history promtest.History
+	history.Load(t, time.Minute, `bot_exporter_ready{job="bots"} 1x60 stale`)
+	history.Load(t, time.Minute, `ALERTS{alertname="BotExporterDown",alertstate="firing",job="bots"} _x100 1x9 stale`)
+	history.Load(t, time.Minute, `ALERTS{alertname="BotDetected",alertstate="firing",job="firewall"} 1x120`)
+	history.Load(t, time.Minute, `ALERTS{alertname="BotnetTrafficDetected",alertstate="firing"} 1x120`)
+
+	text, err := Rules().Alerts(2*time.Hour, false)
+	require.NoError(t, err)
+	require.Equal(t, `{alertname="BotExporterDown"} => 600 @[7200000]`, history.At(t, text, time.Unix(7200, 0)).String())
+}
