@@ -75,10 +75,11 @@ func offlineBuildEnv(t *testing.T) []string {
 func TestREADMEBuildsAndRunsTheDemo(t *testing.T) {
 	t.Parallel()
 	testutil.Slow(t)
-	pasted(t, strings.TrimSpace(readREADMEBlocks(t).demo)+` &
+	out := pasted(t, strings.TrimSpace(readREADMEBlocks(t).demo)+` &
 until curl --silent http://127.0.0.1:9850/report | grep Containment; do sleep 0.1; done
 until curl --silent http://127.0.0.1:9850/metrics | grep ^bot_handover_requests_total; do sleep 0.1; done
-`, offlineBuildEnv(t)...)
+`+probePorts, offlineBuildEnv(t)...)
+	assert.Equal(t, allPortsClosed, probeResults(out))
 }
 
 // The module cache serves as a proxy, so that the last commit does not end up in it.
@@ -250,7 +251,8 @@ publish ASSISTANT '"event": "turn", "answer": {}'
 	mistaken := strings.Replace(trial, `{type: "handover.requested"}`, "empty", 1)
 	require.NotEqual(t, trial, mistaken)
 	script += mistaken + awaitUserMessage + pressCtrlC
-	out := pasted(t, script+trial+awaitUserMessage+printStatusPage)
+	out := pasted(t, script+trial+awaitUserMessage+probePorts+printStatusPage)
+	assert.Equal(t, "4222 closed, 9850 closed", probeResults(out))
 	assert.Contains(t, withoutTags(out), "Events counted 6 ")
 	assert.NotContains(t, out, `id="problems"`)
 }

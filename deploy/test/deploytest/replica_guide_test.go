@@ -144,9 +144,9 @@ systemctl reload prometheus`)
 	}
 
 	add := section(t, replicaGuide, "Add a replica")
-	require.Len(t, add, 5)
-	backUp, setAddress, restore, addTarget, verify := add[0], add[1], add[2], add[3], add[4]
-	first.paste(backUp)
+	require.Len(t, add, 6)
+	openNATS, backUp, setAddress, restore, addTarget, verify := add[0], add[1], add[2], add[3], add[4], add[5]
+	first.paste(openNATS + backUp)
 	for _, name := range []string{"root/backup.tar", "etc/bot-exporter", "root/bot-exporter_*.deb"} {
 		succeeds(t, first.root, "sh", "-c", "cp -a --parents "+name+" "+second.root)
 	}
@@ -157,6 +157,9 @@ systemctl reload prometheus`)
 	second.paste(setAddress + restore)
 	send(500)
 	require.Equal(t, first.kpis(sent), second.kpis(sent))
+	// The forwarders connect over loopback, so they would also reach a closed port.
+	assert.Contains(t, first.probePorts(), "4222 open")
+	assert.Contains(t, second.probePorts(), "9850 open")
 
 	// The queries in counted need the optional recording rules.
 	first.write("etc/bot-exporter/dashboards.yml", "rules: {optional_recording_rules: true}\n")
