@@ -86,11 +86,11 @@ func TestExternalStreamsKeepTheirRetention(t *testing.T) {
 		return startServe(t, append(args, "--nats.url="+url, "--nats.stream=OTHER", "--nats.subjects=other.>", "--nats.create-stream",
 			"--storage.path="+t.TempDir())...)
 	}
-	require.Equal(t, 7.0, maxAgeOf(t, serve(), url, "OTHER"))
-	d := serve("--nats.create-max-age=22d", "--nats.create-max-bytes=1MB")
+	require.Equal(t, 22.0, maxAgeOf(t, serve(), url, "OTHER"))
+	d := serve("--nats.create-max-age=30d", "--nats.create-max-bytes=1MB")
 	d.Until("the log has advice on the size", func() bool { return strings.Contains(d.Err.String(), "run nats stream edit OTHER --max-bytes=1048576") })
-	d.Until("the log has advice", func() bool { return strings.Contains(d.Err.String(), "run nats stream edit OTHER --max-age=22d") })
-	require.Equal(t, 7.0, maxAgeOf(t, d, url, "OTHER"))
+	d.Until("the log has advice", func() bool { return strings.Contains(d.Err.String(), "run nats stream edit OTHER --max-age=30d") })
+	require.Equal(t, 22.0, maxAgeOf(t, d, url, "OTHER"))
 
 	partitions := func(maxAge string) (code int, output string) {
 		code, out, text := runCommand(t, "", "partitions", "--count=1", "--create", "--nats.url="+url, "--nats.create-max-age="+maxAge)

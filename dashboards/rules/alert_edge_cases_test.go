@@ -217,7 +217,7 @@ var firingCases = []firingCase{
 	{"BotReceiverDown", "1m", `bot_exporter_receive_events_total 0x30 stale; bot_exporter_ready 1x30 stale`, []string{"42m"}, nil}, // the receiver runs inside an exporter
 	{"BotReceiverDown", "1m", `bot_exporter_receive_refused_total{reason="not_stored"} 0x20 0+1x30 30x60; bot_exporter_receive_events_total 0+1x20 20x90`, []string{"20m", "70m"}, []string{"40m"}},
 	{"BotReceiverDown", "1m", `bot_exporter_receive_refused_total{reason="not_stored"} 0+1x90; bot_exporter_receive_events_total 0+9x90`, []string{"40m"}, nil},
-	{"BotReceiverDown", "1m", `bot_exporter_embedded_storage_usage_ratio 0.79x20 0.85x20 stale _x1 0.85x20 0.1x30`, []string{"20m", "24m", "70m"}, []string{"30m", "43m"}},
+	{"BotReceiverDown", "1m", `bot_exporter_embedded_storage_usage_ratio 0.94x20 0.97x20 stale _x1 0.97x20 0.1x30`, []string{"20m", "24m", "70m"}, []string{"30m", "43m"}},
 	// Three receivers report the same lag, which must not be added up.
 	{"BotReceiverLagging", "1m", spanLag + `{instance="a"} 90x20 300x30 5x30; ` + spanLag + `{instance="b"} 90x20 300x30 5x30; ` +
 		spanLag + `{instance="c"} 90x80`, []string{"20m", "30m", "55m"}, []string{"35m", "50m"}},

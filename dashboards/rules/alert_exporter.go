@@ -300,8 +300,7 @@ func receiverDown(sel selection, s Recent) {
 		Expr: sel.last(self.StorageRatio).Where(">", self.StorageWarningRatio),
 		Summary: "Exporter " + instanceText + ": the embedded NATS server has used {{ $value | humanizePercentage }} of its " +
 			"storage, and refuses new events when it is full.",
-		Description: "To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. " +
-			"To keep all events, free or add disk space and restart the exporter.",
+		Description: "The exporter could not make room by dropping its oldest counted events. Free or add disk space.",
 		Meaning:   "The embedded NATS server is running out of storage, and refuses new events when it is full.",
 		Threshold: "the embedded NATS server has used more than " + formatPercent(self.StorageWarningRatio) + " of its storage",
 	})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // checkpointer decides when a checkpoint is due and writes checkpoints one at a time in the
@@ -32,7 +33,7 @@ type checkpointer struct {
 
 	writing      sync.Mutex       // held while a checkpoint is written; guards the next four fields
 	exists       bool             // whether a checkpoint has been saved or restored
-	epoch        uint64           // stream.Position.Epoch of the last checkpoint
+	position     stream.Position  // position of the last checkpoint
 	counters     *counterSnapshot // counter values in the last checkpoint
 	days         []history.File   // the finished days in the last checkpoint that have no file yet
 	forced       atomic.Bool      // whether the next checkpoint is due even if no message was applied
@@ -61,7 +62,7 @@ func newCheckpointer(cfg config.Config, store Store, log *slog.Logger, metrics *
 // values and its finished days were.
 func (c *checkpointer) restored(cp *Checkpoint, state *counterSnapshot, days []history.File) {
 	c.exists = true
-	c.epoch = cp.Epoch
+	c.position = cp.Position
 	c.counters = state
 	c.days = days
 	c.seq.Store(cp.Seq)
@@ -145,13 +146,23 @@ func (c *checkpointer) save() error {
 	return err
 }
 
+// covered returns the position of the last checkpoint, or a zero position if the sequence numbers have changed since.
+func (c *checkpointer) covered() stream.Position {
+	c.writing.Lock()
+	defer c.writing.Unlock()
+	if c.position.Epoch != c.engine.Position().Epoch {
+		return stream.Position{}
+	}
+	return c.position
+}
+
 // saveCheckpoint writes a checkpoint. It does nothing if the state is unchanged since the last
 // checkpoint, or if no stream has been opened yet.
 func (c *checkpointer) saveCheckpoint() error {
 	checkedAt := time.Now()
 	at := c.engine.Position()
 	forced := c.forced.Swap(false)
-	unchanged := c.exists && c.seq.Load() == at.Seq && c.epoch == at.Epoch && !c.engine.awaitsCheckpoint()
+	unchanged := c.exists && c.seq.Load() == at.Seq && c.position.Epoch == at.Epoch && !c.engine.awaitsCheckpoint()
 	isNeeded := forced || !unchanged
 	if at.Created.IsZero() || !isNeeded {
 		c.savedAt.Store(&checkedAt)
@@ -176,7 +187,7 @@ func (c *checkpointer) saveCheckpoint() error {
 	}
 	elapsed := time.Since(start)
 	c.exists = true
-	c.epoch = cp.Epoch
+	c.position = cp.Position
 	c.counters = current
 	c.days = cp.days
 	c.seq.Store(cp.Seq)

@@ -145,7 +145,7 @@ func TestStreamSettingsDefaultToRecommendations(t *testing.T) {
 	b, err := json.Marshal(recommended)
 	require.NoError(t, err)
 	require.JSONEq(t, `{"name": "S", "description": "events of bots", "subjects": ["bot.events.>"], "retention": "limits", "discard": "old", "storage": "file",
-		"num_replicas": 1, "max_age": 604800000000000, "max_msgs": -1, "max_bytes": -1, "max_msg_size": 73728, "max_consumers": 0, "max_msgs_per_subject": 0,
+		"num_replicas": 1, "max_age": 1900800000000000, "max_msgs": -1, "max_bytes": -1, "max_msg_size": 73728, "max_consumers": 0, "max_msgs_per_subject": 0,
 		"duplicate_window": 120000000000, "deny_delete": true, "deny_purge": true, "allow_direct": true, "mirror_direct": false, "allow_atomic": true,
 		"compression": "none", "consumer_limits": {}}`, string(b))
 	given := StreamSettings{

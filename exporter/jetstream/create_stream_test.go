@@ -388,6 +388,7 @@ func TestAdviseAtTheLimitsOfRiskySettings(t *testing.T) {
 		warnings int
 	}{
 		"unlimited age":             {func(c *config) { c.MaxAge = 0 }, 0},
+		"one week":                  {func(c *config) { c.MaxAge = 7 * 24 * time.Hour }, 0},
 		"no message limit":          {func(c *config) { c.MaxMsgs = 0 }, 0},
 		"one message":               {func(c *config) { c.MaxMsgs = 1 }, 1},
 		"unlimited size":            {func(c *config) { c.MaxMsgSize = 0 }, 0},

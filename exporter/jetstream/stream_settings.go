@@ -18,12 +18,12 @@ import (
 
 // Recommended stream settings.
 const (
-	DefaultMaxAge          = 7 * 24 * time.Hour
+	// DefaultMaxAge is the retention of a new stream. The default report covers the last calendar
+	// week and the week before, which reaches back 21 days on a Sunday night. The extra day covers
+	// changes of daylight saving time and chats that began before the period.
+	DefaultMaxAge          = 22 * 24 * time.Hour
 	DefaultDuplicateWindow = 2 * time.Minute
-	// EmbeddedMaxAge is the retention of a new stream on the embedded server. The default report covers
-	// the last calendar week and the week before, which reaches back 21 days on a Sunday night. The
-	// extra day covers changes of daylight saving time and chats that began before the period.
-	EmbeddedMaxAge = 22 * 24 * time.Hour
+	minSafeMaxAge          = 7 * 24 * time.Hour // outlasts an outage of the exporter
 )
 
 // StreamSettings describes a stream to create. Name and Subjects are required. The zero values of
@@ -34,7 +34,7 @@ type StreamSettings struct {
 	Description     string // defaults to "events of bots"
 	Subjects        []string
 	Replicas        int           // defaults to 3 in a cluster and to 1 otherwise
-	MaxAge          time.Duration // defaults to 7 days
+	MaxAge          time.Duration // defaults to 22 days
 	MaxBytes        int64         // 0 means unlimited
 	MaxEventSize    int           // maximum event size in bytes; raised to 64 KiB if smaller
 	DuplicateWindow time.Duration // how long the server deduplicates by Nats-Msg-Id; defaults to 2 minutes
@@ -258,7 +258,7 @@ func Advise(c *jetstream.StreamConfig, maxEvent int) ([]stream.Advice, error) {
 		"the NATS server acknowledges messages before they are on disk, regardless of sync_interval; use the default persist mode")
 	advise(c.Discard != jetstream.DiscardOld, "discard", "when the stream is full, it refuses new messages instead of deleting the "+
 		"oldest; set discard to old")
-	advise(c.MaxAge > 0 && c.MaxAge < DefaultMaxAge, "max_age",
+	advise(c.MaxAge > 0 && c.MaxAge < minSafeMaxAge, "max_age",
 		"the stream deletes messages after %s, so events are lost if the exporter is down for longer than that", c.MaxAge)
 	advise(c.MaxMsgs > 0, "max_msgs", "the stream's message limit is %d, so even recent messages can be deleted before the exporter "+
 		"reads them", c.MaxMsgs)

@@ -57,5 +57,5 @@ func TestDefaultTiming(t *testing.T) {
 	}, productionTiming)
 	require.Equal(t, 4500*time.Millisecond, productionTiming.silence())
 	require.Equal(t, 250*time.Millisecond, productionTiming.poll())
-	require.Equal(t, 22*24*time.Hour, EmbeddedMaxAge)
+	require.Equal(t, 22*24*time.Hour, DefaultMaxAge)
 }

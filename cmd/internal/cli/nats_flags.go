@@ -126,10 +126,11 @@ func AddMaxBytesFlag(c FlagSet) func() int64 {
 }
 
 // AddMaxAgeFlag adds --nats.create-max-age. The value is 0 if the flag is not set. The argument
-// details completes the help with the command's default and its treatment of existing streams.
+// details completes the help with the command's treatment of existing streams.
 func AddMaxAgeFlag(c FlagSet, details string) *time.Duration {
 	var d time.Duration
-	c.Flag("nats.create-max-age", "How long a stream that this command creates keeps events, such as 22d. The minimum is 1h. "+details).
+	c.Flag("nats.create-max-age", "How long a stream that this command creates keeps events, such as 30d. The minimum is 1h. "+
+		"The default is 22d, which is enough for the weekly report. "+details).
 		PlaceHolder("DURATION").SetValue((*maxAgeValue)(&d))
 	return &d
 }

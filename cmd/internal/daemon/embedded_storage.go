@@ -32,22 +32,15 @@ func formatSize(n int64) string {
 	}
 }
 
-// storageRemedy tells the user how to get more room on the embedded server.
-func storageRemedy(u embedded.Usage, streamName string) string {
-	const moreSpace = "free or add disk space, and restart the exporter"
-	if maxBytes := u.SuggestedMaxBytes(streamName); maxBytes >= megabyte {
-		return fmt.Sprintf("restart the exporter with --nats.create-max-bytes=%s, which removes the oldest events from the stream but "+
-			"keeps the totals; to keep all events, %s", formatSize(maxBytes), moreSpace)
-	}
-	return moreSpace
-}
+// storageRemedy is the advice for a server that has failed to make room.
+const storageRemedy = "free or add disk space"
 
 // storageProblem describes a shortage of storage on the embedded server. It returns nil if there is none.
-func storageProblem(u embedded.Usage, streamName string) *statuspage.StorageProblem {
+func storageProblem(u embedded.Usage) *statuspage.StorageProblem {
 	if u.Ratio() <= self.StorageWarningRatio {
 		return nil
 	}
-	return &statuspage.StorageProblem{Full: u.Full, Used: formatSize(u.Used), Limit: formatSize(u.Limit), Remedy: storageRemedy(u, streamName)}
+	return &statuspage.StorageProblem{Full: u.Full, Used: formatSize(u.Used), Limit: formatSize(u.Limit), Remedy: storageRemedy}
 }
 
 // logStorageProblems logs when the embedded server is running out of storage, and again when it has
@@ -62,7 +55,7 @@ func (d *daemon) logStorageProblems(ctx context.Context, usage func() embedded.U
 			return
 		case <-tick.C:
 		}
-		p := storageProblem(usage(), d.source.Stream)
+		p := storageProblem(usage())
 		wasFull := before != nil && before.Full
 		switch {
 		case p == nil:

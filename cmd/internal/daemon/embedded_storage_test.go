@@ -21,24 +21,21 @@ func TestSizesAreRoundedDown(t *testing.T) {
 	}
 }
 
-func TestStorageProblemBeginsAboveFourFifths(t *testing.T) {
-	const moreSpace = "free or add disk space, and restart the exporter"
-	u := embedded.Usage{Used: 80 << 20, Limit: 100 << 20, Streams: map[string]int64{"S": 96 << 20}}
-	assert.Nil(t, storageProblem(u, "S"))
+func TestStorageProblemBeginsOnlyIfNoRoomWasMade(t *testing.T) {
+	const moreSpace = "free or add disk space"
+	u := embedded.Usage{Used: 95 << 20, Limit: 100 << 20}
+	assert.Greater(t, u.Ratio(), dropRatio)
+	assert.Nil(t, storageProblem(u))
 	u.Used++
-	assert.Equal(t, &statuspage.StorageProblem{Used: "80MB", Limit: "100MB", Remedy: moreSpace}, storageProblem(u, "OTHER"))
-	u.Used = 96 << 20
+	assert.Equal(t, &statuspage.StorageProblem{Used: "95MB", Limit: "100MB", Remedy: moreSpace}, storageProblem(u))
 	u.Full = true
-	assert.Equal(t, &statuspage.StorageProblem{Full: true, Used: "96MB", Limit: "100MB", Remedy: "restart the exporter with " +
-		"--nats.create-max-bytes=54MB, which removes the oldest events from the stream but keeps the totals; to keep all events, " + moreSpace,
-	}, storageProblem(u, "S"))
-	assert.Equal(t, moreSpace, storageRemedy(embedded.Usage{Used: 1 << 20, Limit: 1 << 20, Streams: u.Streams}, "S"), "no limit below 1MB")
+	assert.Equal(t, &statuspage.StorageProblem{Full: true, Used: "95MB", Limit: "100MB", Remedy: moreSpace}, storageProblem(u))
 }
 
 func TestStorageProblemsAreLoggedWhenTheyBeginOrGetWorse(t *testing.T) {
 	d := parseDaemon(t)
 	synctest.Test(t, func(t *testing.T) {
-		used := []int64{10, 81, 82, 100, 101, 90, 10, 102, 10, 83} // in each second
+		used := []int64{10, 96, 97, 100, 101, 99, 10, 102, 10, 98} // in each second
 		ctx, cancel := context.WithTimeout(t.Context(), 10500*time.Millisecond)
 		defer cancel()
 		d.logStorageProblems(ctx, func() embedded.Usage {
@@ -50,9 +47,9 @@ func TestStorageProblemsAreLoggedWhenTheyBeginOrGetWorse(t *testing.T) {
 	const (
 		low  = `WARN msg="embedded NATS server is running out of storage" used=`
 		full = `ERROR msg="embedded NATS server is out of storage and rejects events" used=`
-		rest = `MB limit=100MB advice="free or add disk space, and restart the exporter"`
+		rest = `MB limit=100MB advice="free or add disk space"`
 	)
-	assert.Equal(t, []string{low + "81" + rest, full + "100" + rest, full + "102" + rest, low + "83" + rest}, d.logged.lines("storage"))
+	assert.Equal(t, []string{low + "96" + rest, full + "100" + rest, full + "102" + rest, low + "98" + rest}, d.logged.lines("storage"))
 }
 
 func TestStorageUsageIsExported(t *testing.T) {

@@ -87,6 +87,8 @@ func (d *daemon) manageStreamLimits(ctx context.Context, background *tasks, nc *
 	saved := eng.Position()
 	limits.apply(ctx, saved)
 	background.Go(func() { limits.retry(ctx, eng, saved) })
+	usage := d.broker.Usage()
+	background.Go(func() { limits.keepRoom(ctx, eng, usage) })
 }
 
 // addNoServerHint adds advice on starting a NATS server if err means that none is running at the

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/prometheus/common/model"
 
-	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
@@ -19,9 +19,8 @@ import (
 )
 
 const (
-	maxAgeHelp = "The default is 22d with --nats.embedded, which is enough for the weekly report, and 7d otherwise. With " +
-		"--nats.embedded, setting this flag also changes an existing stream, and a shorter time removes the older events from the stream. " +
-		"With a mapping, only a changed value does so."
+	maxAgeHelp = "With --nats.embedded, setting this flag also changes an existing stream, and a shorter time removes the older " +
+		"events from the stream. With a mapping, only a changed value does so."
 	maxBytesHelp = "Maximum size of a stream that this command creates, such as 10GB. When the stream is full, NATS discards the oldest " +
 		"messages. 0 means no limit. NATS accounts with max_bytes_required need a limit. With --nats.embedded, setting this flag also " +
 		"changes an existing stream, but a limit below the stream's current size applies only when the storage is nearly full. " +
@@ -119,6 +118,7 @@ type limitChanger struct {
 	pending []streamLimit     // the limits that have not been applied yet
 	lastErr map[string]string // by flag, so that a repeated failure is logged only once
 	unsaved bool              // whether a pending limit waits for a newer checkpoint
+	editing sync.Mutex
 }
 
 func (d *daemon) newLimitChanger(nc *nats.Conn, broker *embedded.Server) *limitChanger {
@@ -135,7 +135,7 @@ func (c *limitChanger) apply(ctx context.Context, saved stream.Position) {
 	c.pending = nil
 	c.unsaved = false
 	for _, l := range limits {
-		err := c.change(ctx, l, saved)
+		err := c.edit(ctx, func(r jetstream.Retention) error { return c.change(ctx, l, r, saved) })
 		if err == nil {
 			c.flags.setLimit(l)
 		}
@@ -156,7 +156,10 @@ func (c *limitChanger) apply(ctx context.Context, saved stream.Position) {
 	}
 }
 
-func (c *limitChanger) change(ctx context.Context, l streamLimit, saved stream.Position) error {
+// edit calls f with the stream's limits, which no other goroutine changes meanwhile.
+func (c *limitChanger) edit(ctx context.Context, f func(jetstream.Retention) error) error {
+	c.editing.Lock()
+	defer c.editing.Unlock()
 	r, err := jetstream.LookUpRetention(ctx, c.nc, c.source.API, c.source.Stream)
 	if errors.Is(err, stream.ErrNoStream) {
 		return nil // a new stream is created with the limit
@@ -164,6 +167,10 @@ func (c *limitChanger) change(ctx context.Context, l streamLimit, saved stream.P
 	if err != nil {
 		return err
 	}
+	return f(r)
+}
+
+func (c *limitChanger) change(ctx context.Context, l streamLimit, r jetstream.Retention, saved stream.Position) error {
 	from, differs := l.current(r)
 	if !differs {
 		return nil
@@ -173,13 +180,13 @@ func (c *limitChanger) change(ctx context.Context, l streamLimit, saved stream.P
 			"advice", l.advice(r))
 		return nil
 	}
-	if r.Exceeds(l.maxBytes) && c.usage().HighestRatio() <= self.StorageWarningRatio {
+	if r.Exceeds(l.maxBytes) && c.usage().HighestRatio() <= nearlyFullRatio {
 		return fmt.Errorf("%w; %s", errStorageHasRoom, l.advice(r))
 	}
-	err = l.set(ctx, r, saved)
+	err := l.set(ctx, r, saved)
 	switch {
 	case errors.Is(err, jetstream.ErrLimitTooLarge):
-		return fmt.Errorf("%w; %s", err, storageRemedy(c.usage(), c.source.Stream))
+		return fmt.Errorf("%w; lower the limit, or free or add disk space and restart the exporter", err)
 	case errors.Is(err, jetstream.ErrUnsavedMessages):
 		return err
 	case err != nil && c.broker.ReleaseReserve():

@@ -100,7 +100,7 @@ func TestCheckReportsMisconfigurationWithoutStoringMessages(t *testing.T) {
 			s.MaxAge = 30 * 24 * time.Hour
 			_, err := js.UpdateStream(t.Context(), s.Config())
 			return err
-		}, "stream EV_1 has max_age 2592000000000000, but EV_0 has 604800000000000"},
+		}, "stream EV_1 has max_age 2592000000000000, but EV_0 has 1900800000000000"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := natstest.StartWithConfig(t, c.mapping)

@@ -152,8 +152,8 @@ var exporterScenarios = []scenario{
 	},
 	{
 		rule: "BotReceiverDown storage", lasts: 10 * minute, step: minute,
-		inputs:    inputs{"used": gauge("bot_exporter_embedded_storage_usage_ratio", 0.7, 0.85)},
-		condition: func(h randomHistory) bool { return h.value("used") > 0.8 },
+		inputs:    inputs{"used": gauge("bot_exporter_embedded_storage_usage_ratio", 0.9, 0.97)},
+		condition: func(h randomHistory) bool { return h.value("used") > 0.95 },
 	},
 	{
 		rule: "BotReceiverLagging", lasts: 15 * minute, step: 5 * minute,

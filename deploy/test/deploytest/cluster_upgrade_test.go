@@ -18,7 +18,6 @@ func TestClusterUpgradeAndRollbackKeepCounts(t *testing.T) {
 		t.Run(release, func(t *testing.T) {
 			i := newInstallation(t)
 			install, _, _ := strings.Cut(block(t, chartPage, "helm install"), "helm test")
-			install = strings.Replace(install, ",--nats.create-max-age=22d", "", 1) // exporters before 0.5.0 reject it
 			releasedChart := filepath.Join(releasedDeployDir(t, release), "helm/bot-exporter")
 			released := strings.NewReplacer("deploy/helm/bot-exporter", releasedChart, "TAG", releaseTag(release))
 			i.paste(released.Replace(install))

@@ -24,7 +24,7 @@ const (
 // This happens in two cases. First, the server stops writing permanently after a failed write, for
 // example on a full disk. Second, its storage limit is computed at startup and does not grow when
 // disk space is freed. A failed restart is retried.
-func (e *Server) supervise(ctx context.Context, c Config) {
+func (e *Server) supervise(ctx context.Context, c *Config) {
 	tick := time.NewTicker(superviseInterval)
 	defer tick.Stop()
 	for {
@@ -33,27 +33,41 @@ func (e *Server) supervise(ctx context.Context, c Config) {
 			return
 		case <-tick.C:
 		}
-		s := e.NATS()
-		down := e.restartFailed.Load()
-		reason := writeError(s)
-		stopped := down || reason != ""
-		switch {
-		case stopped && checkWritable(c.StoreDir) == nil:
-		case !stopped && atLimit(s) && measureSpace(c.StoreDir).grown(c.space):
-			reason = "the storage limit was reached, but more disk space is now available"
-		default:
-			continue
-		}
-		e.log.Warn("embedded NATS server is not storing messages; restarting it", "reason", reason)
-		shutdown(s)
-		opts, err := c.options()
-		if err == nil {
-			err = e.run(ctx, opts)
-		}
-		e.restartFailed.Store(err != nil)
-		if err != nil && ctx.Err() == nil {
-			e.log.Error("failed to restart embedded NATS server", "err", err)
-		}
+		_ = createReserve(c.StoreDir) // Start has logged a lasting failure.
+		e.restartIfNeeded(ctx, c, false)
+	}
+}
+
+// ResumeWrites restarts the server if it has stopped writing, even if the disk is full. Such a server stores a stream's lower
+// limit, but deletes the messages only at its next start.
+func (e *Server) ResumeWrites(ctx context.Context) { e.restartIfNeeded(ctx, e.config, true) }
+
+func (e *Server) restartIfNeeded(ctx context.Context, c *Config, evenIfFull bool) {
+	e.restarting.Lock()
+	defer e.restarting.Unlock()
+	s := e.NATS()
+	down := e.restartFailed.Load()
+	reason := writeError(s)
+	stopped := down || reason != ""
+	switch {
+	case stopped && (evenIfFull || checkWritable(c.StoreDir) == nil):
+	case !stopped && atLimit(s) && measureSpace(c.StoreDir).grown(c.space):
+		reason = "the storage limit was reached, but more disk space is now available"
+	default:
+		return
+	}
+	e.log.Warn("embedded NATS server is not storing messages; restarting it", "reason", reason)
+	shutdown(s)
+	opts, err := c.options()
+	if err == nil {
+		err = e.run(ctx, opts)
+	}
+	if err == nil {
+		err = e.allowSmallerStream(ctx, *c)
+	}
+	e.restartFailed.Store(err != nil)
+	if err != nil && ctx.Err() == nil {
+		e.log.Error("failed to restart embedded NATS server", "err", err)
 	}
 }
 

@@ -37,14 +37,14 @@ func createReserve(dir string) error {
 }
 
 // ReleaseReserve frees a little space if the disk is full, and reports whether it did. The space is
-// reserved again at the first start that has room for it.
+// reserved again when the disk has room for it.
 func (e *Server) ReleaseReserve() bool {
 	free, err := storage.FreeSpace(e.dir)
 	return err == nil && free < reserveSize && os.Remove(filepath.Join(e.dir, reserveName)) == nil
 }
 
-// allowSmallerStream restarts the server with a higher storage limit if that is necessary to give a
-// stream the size limit c.MaxStreamBytes. NATS refuses every change to a stream while the streams'
+// allowSmallerStream restarts the server with a higher storage limit if that is necessary to shrink a
+// stream. NATS refuses every change to a stream while the streams'
 // size limits add up to more than its storage limit, which happens after other files have filled
 // the disk. It even refuses the change that would resolve this.
 func (e *Server) allowSmallerStream(ctx context.Context, c Config) error {
@@ -53,9 +53,7 @@ func (e *Server) allowSmallerStream(ctx context.Context, c Config) error {
 		return err
 	}
 	reserved := int64(info.ReservedStore)
-	limit := info.Config.MaxStore
-	newSizeFits := c.MaxStreamBytes > 0 && c.MaxStreamBytes <= limit
-	if reserved <= limit || !newSizeFits {
+	if reserved <= info.Config.MaxStore {
 		return nil
 	}
 	shutdown(e.NATS())

@@ -30,23 +30,18 @@ func TestReserveIsWrittenOnceAndDoesNotCountAsUsed(t *testing.T) {
 	require.Error(t, checkWritable(filepath.Join(dir, "missing")))
 }
 
-func TestStorageLimitIsRaisedOnlyToShrinkAnOversizedStream(t *testing.T) {
+func TestStorageLimitIsRaisedOnlyForAnOversizedStream(t *testing.T) {
 	t.Parallel()
 	const oversized = int64(1 << 55)
 	e, c := startWithLimit(t, oversized)
 	create(t, dial(t, e.URL()), func(c *jetstream.StreamConfig) { c.MaxBytes = oversized })
 	running := e.NATS()
-	c.MaxStreamBytes = 1
 	require.NoError(t, e.allowSmallerStream(t.Context(), c))
 	require.Same(t, running, e.NATS(), "the stream still fits")
 	require.NoError(t, e.Close())
 
-	for size, raised := range map[int64]bool{0: false, 1: true, oversized / 2: false} {
-		c.MaxStreamBytes = size
-		e, err := Start(t.Context(), c)
-		require.NoError(t, err)
-		limit := e.NATS().JetStreamConfig().MaxStore
-		require.NoError(t, e.Close())
-		require.Equal(t, raised, limit == oversized, "new size %d, storage limit %d", size, limit)
-	}
+	e, err := Start(t.Context(), c)
+	require.NoError(t, err)
+	defer e.Close()
+	require.Equal(t, oversized, e.NATS().JetStreamConfig().MaxStore)
 }

@@ -38,9 +38,6 @@ type Config struct {
 
 	Mappings map[string]string // maps published subjects to stored subjects; may be nil
 
-	// MaxStreamBytes is the size limit that the caller is going to give to a stream, or 0.
-	MaxStreamBytes int64
-
 	space diskSpace // disk space at the last server start, from which the storage limit is derived
 }
 
@@ -55,6 +52,8 @@ type Server struct {
 	mu     sync.Mutex
 	server *server.Server // replaced on every restart
 
+	restarting     sync.Mutex
+	config         *Config     // for restarts
 	restartFailed  atomic.Bool // whether the last restart failed
 	stopSupervisor context.CancelFunc
 	supervisor     sync.WaitGroup
@@ -91,7 +90,8 @@ func Start(ctx context.Context, c Config) (*Server, error) {
 	c.Address = strings.TrimPrefix(e.URL(), "nats://") // keep the port across restarts, even if it was picked at random
 	supervisorCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	e.stopSupervisor = cancel
-	e.supervisor.Go(func() { e.supervise(supervisorCtx, c) })
+	e.config = &c
+	e.supervisor.Go(func() { e.supervise(supervisorCtx, e.config) })
 	return e, nil
 }
 

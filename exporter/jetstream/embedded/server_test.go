@@ -291,7 +291,7 @@ func TestSupervisorRaisesAReachedLimitIfTheDiskHasGrown(t *testing.T) {
 	require.True(t, atLimit(e.NATS()))
 	old := e.NATS()
 	c.space = diskSpace{free: 10}
-	e.supervisor.Go(func() { e.supervise(t.Context(), c) })
+	e.supervisor.Go(func() { e.supervise(t.Context(), &c) })
 
 	proctest.Until(t, "the server restarts", func() bool { return e.NATS() != old }, nil)
 

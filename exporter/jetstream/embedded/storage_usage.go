@@ -79,10 +79,3 @@ func (u Usage) HighestRatio() float64 {
 
 // lowestLimit returns the lowest storage limit that a start on this disk can set. See diskSpace.limit.
 func (u Usage) lowestLimit() int64 { return min(u.Limit, (u.Used+u.free)/4*3) }
-
-// SuggestedMaxBytes returns a size limit for the named stream that leaves enough room for the other
-// streams, even after a restart. It returns 0 if the other streams are the problem.
-func (u Usage) SuggestedMaxBytes(name string) int64 {
-	others := max(u.Used-u.Streams[name], 0)
-	return max(u.lowestLimit()-2*others, 0) / 4 * 3
-}

@@ -60,26 +60,6 @@ func TestRestartDoesNotLowerTheHighestRatio(t *testing.T) {
 	require.InDelta(t, 0.82, u.HighestRatio(), 1e-9)
 }
 
-func TestSuggestedSizeLimitEndsTheWarning(t *testing.T) {
-	t.Parallel()
-	for _, spans := range []int64{0, 100, 400} {
-		u := Usage{Used: 900, Limit: 900, free: 300, Streams: map[string]int64{streamName: 900 - spans, "SPANS": spans}}
-		size := u.SuggestedMaxBytes(streamName)
-		require.Positive(t, size)
-		require.Less(t, Usage{Used: size + spans, Limit: 900, capped: size, reserved: size}.Ratio(), 0.6, spans)
-	}
-	mostlySpans := Usage{Used: 900, Limit: 900, free: 300, Streams: map[string]int64{streamName: 100, "SPANS": 800}}
-	require.Zero(t, mostlySpans.SuggestedMaxBytes(streamName))
-}
-
-func TestSuggestedSizeLimitLeavesRoomForOtherStreamsToDouble(t *testing.T) {
-	t.Parallel()
-	sizes := map[string]int64{streamName: 700}
-	require.EqualValues(t, 600, Usage{Used: 800, Limit: 1000, free: 8000, Streams: sizes}.SuggestedMaxBytes(streamName))
-	require.EqualValues(t, 525, Usage{Used: 800, Limit: 1000, free: 400, Streams: sizes}.SuggestedMaxBytes(streamName), "a restart lowers the limit to 900")
-	require.EqualValues(t, 750, Usage{Used: 600, Limit: 1000, free: 8000, Streams: sizes}.SuggestedMaxBytes(streamName))
-}
-
 func TestUsageIsFullAtTheStorageLimit(t *testing.T) {
 	t.Parallel()
 	const size = 1000 + 30 + int64(len("bot.events.x"))

@@ -1392,9 +1392,9 @@ spec:
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
-        # Fires if the embedded NATS server has used more than 80% of its storage.
+        # Fires if the embedded NATS server has used more than 95% of its storage.
         - alert: BotReceiverDown
-          expr: last_over_time(bot_exporter_embedded_storage_usage_ratio[5m]) > 0.8
+          expr: last_over_time(bot_exporter_embedded_storage_usage_ratio[5m]) > 0.95
           for: 5m
           labels:
             module: exporter
@@ -1406,8 +1406,7 @@ spec:
               {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the embedded NATS server has used
               {{ $value | printf "%.2g" | humanizePercentage }} of its storage, and refuses new events when it is full.
             description: >-
-              To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space
-              and restart the exporter.
+              The exporter could not make room by dropping its oldest counted events. Free or add disk space.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md

@@ -69,8 +69,7 @@ func (p *Publisher) explain(err error) error {
 	case errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("JetStream has not acknowledged any message for %s (check whether its disk is full or slow)", AckTimeout)
 	case errors.Is(err, &api.APIError{ErrorCode: errCodeNoStorage}):
-		return fmt.Errorf("the NATS server is out of storage (give it more space or limit the stream's size; for the embedded server, "+
-			"the exporter's status page suggests a value for --nats.create-max-bytes): %w", err)
+		return fmt.Errorf("the NATS server is out of storage (give it more space or limit the stream's size): %w", err)
 	}
 	return fmt.Errorf("JetStream: %w", err)
 }
