@@ -9,7 +9,7 @@ import (
 // Metrics of the agents module, which tracks runs of agents and workflows, their results and the
 // ratings of their responses.
 var (
-	Agent      = metric.FreeFormLabel("agent", 500, metric.PerBotAndChannel)
+	Agent      = metric.FreeFormLabel("agent", MaxNames, metric.PerBotAndChannel)
 	AgentKind  = metric.EnumLabel[event.AgentKind]("kind")
 	AgentViews = metric.Counter("bot_agent_views_total",
 		"Number of times that an AI agent or workflow was triggered.",

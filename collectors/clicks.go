@@ -10,8 +10,8 @@ import (
 
 // Metrics of the clicks module, which tracks clicks on quick replies and links.
 var (
-	ClickTitle       = metric.FreeFormLabel("title", 500, metric.PerBotAndChannel+", together with destination")
-	ClickDestination = metric.FreeFormLabel("destination", 500, metric.PerBotAndChannel+", together with title")
+	ClickTitle       = metric.FreeFormLabel("title", MaxNames, metric.PerBotAndChannel+", together with destination")
+	ClickDestination = metric.FreeFormLabel("destination", MaxNames, metric.PerBotAndChannel+", together with title")
 	Clicks           = metric.Counter("bot_clicks_total",
 		"Number of clicks on quick replies and links.",
 		metric.EnumLabel[event.Element]("element"), ClickTitle, metric.EnumLabel[event.Target]("target"), ClickDestination)

@@ -8,7 +8,7 @@ import (
 
 // Metrics of the custom module, which counts business events defined by the bot's author.
 var (
-	CustomKey    = metric.FreeFormLabel("event", 200, metric.PerExporter)
+	CustomKey    = metric.FreeFormLabel("event", MaxNames, metric.PerExporter)
 	CustomEvents = metric.Counter("bot_custom_events_total",
 		"Number of custom events, by event name.",
 		CustomKey)

@@ -17,9 +17,9 @@ var (
 	Browser = metric.FreeFormLabel("browser", 50, metric.PerExporter)
 	Window  = metric.OneOf("window", "1d", "7d", "30d")
 	Rating  = metric.EnumLabel[thumbs]("rating")
-	Error   = metric.FreeFormLabel("error", 20, metric.PerBotAndChannel).OrNone()
-	Tool    = metric.FreeFormLabel("tool", 100, metric.PerBotAndChannel)
-	Segment = metric.FreeFormLabel("segment", 200, metric.PerBotAndChannel)
+	Error   = metric.FreeFormLabel("error", MaxNames, metric.PerBotAndChannel).OrNone()
+	Tool    = metric.FreeFormLabel("tool", MaxNames, metric.PerBotAndChannel)
+	Segment = metric.FreeFormLabel("segment", MaxNames, metric.PerBotAndChannel)
 )
 
 // thumbs is a rating used as a label value. Withdrawn ratings have no label value.

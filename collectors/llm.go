@@ -12,9 +12,9 @@ import (
 // Metrics of the llm module, which tracks LLM calls, their token usage, their duration and their
 // cost.
 var (
-	Provider = metric.FreeFormLabel("provider", 50, metric.PerBotAndChannel+", together with model")
-	Model    = metric.FreeFormLabel("model", 50, metric.PerBotAndChannel+", together with provider")
-	Currency = metric.FreeFormLabel("currency", 5, metric.PerExporter)
+	Provider = metric.FreeFormLabel("provider", MaxNames, metric.PerBotAndChannel+", together with model")
+	Model    = metric.FreeFormLabel("model", MaxNames, metric.PerBotAndChannel+", together with provider")
+	Currency = metric.FreeFormLabel("currency", MaxNames, metric.PerExporter)
 	LLMCalls = metric.Counter("bot_llm_calls_total",
 		"Number of LLM calls. The error label is empty for successful calls.",
 		Provider, Model, metric.EnumLabel[event.Operation]("operation"), Error)

@@ -12,17 +12,17 @@ import (
 // Metrics of the quality module, which tracks guardrail checks and evaluations of chats and
 // responses.
 var (
-	Guardrail       = metric.FreeFormLabel("guardrail", 50, metric.PerExporter)
+	Guardrail       = metric.FreeFormLabel("guardrail", MaxNames, metric.PerExporter)
 	GuardrailChecks = metric.Counter("bot_guardrail_checks_total",
 		"Number of guardrail checks, by result. The source is 'input' for user messages and 'output' for LLM responses.",
 		Guardrail, metric.EnumLabel[event.Side]("source"), metric.EnumLabel[event.Verdict]("result"))
-	EvaluationEvaluator = metric.FreeFormLabel("evaluator", 200, metric.PerExporter+", together with label")
-	EvaluationLabel     = metric.FreeFormLabel("label", 200, metric.PerExporter+", together with evaluator")
+	EvaluationEvaluator = metric.FreeFormLabel("evaluator", MaxNames, metric.PerExporter+", together with label")
+	EvaluationLabel     = metric.FreeFormLabel("label", MaxNames, metric.PerExporter+", together with evaluator")
 	Evaluations         = metric.Counter("bot_evaluations_total",
 		"Number of evaluations of chats and responses, by evaluator and by the label that the evaluator assigned. The label is "+
 			"empty if the evaluation has only a score.",
 		EvaluationEvaluator, EvaluationLabel)
-	Evaluator       = metric.FreeFormLabel("evaluator", 50, metric.PerExporter)
+	Evaluator       = metric.FreeFormLabel("evaluator", MaxNames, metric.PerExporter)
 	EvaluationScore = metric.Histogram("bot_evaluation_score",
 		"Evaluation scores of chats and responses, from 0 to 1, by evaluator.",
 		[]float64{0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 1}, Evaluator)

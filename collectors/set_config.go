@@ -35,13 +35,18 @@ type Config struct {
 	IncludeTest bool // whether to count events whose env is "test"
 }
 
+// MaxNames is the default limit of topics, tools, segments and similar labels. Names are admitted in the order of their
+// arrival, so a lower limit could leave out a new name that is larger than all others.
+const MaxNames = 1000
+
 // Defaults returns the settings that deploy/docs/reference/kpis.md assumes.
 func Defaults() Config {
 	return Config{
 		Session: session.Defaults(),
-		MaxBots: 100, MaxChannels: 20, MaxClicks: 500, MaxAgents: 500, MaxCustom: 200,
-		MaxTopics: 100, MaxModels: 50, MaxErrors: 20, MaxTools: 100, MaxCurrencies: 5, MaxGuardrails: 50, MaxEvaluations: 200, MaxEvaluators: 50,
-		MaxSegments: 200, MaxSeries: 500_000,
+		MaxBots: 100, MaxChannels: 20, MaxSeries: 500_000,
+		MaxClicks: MaxNames, MaxAgents: MaxNames, MaxCustom: MaxNames, MaxTopics: MaxNames, MaxSegments: MaxNames, MaxModels: MaxNames,
+		MaxErrors: MaxNames, MaxTools: MaxNames, MaxCurrencies: MaxNames, MaxGuardrails: MaxNames, MaxEvaluations: MaxNames,
+		MaxEvaluators: MaxNames,
 	}
 }
 

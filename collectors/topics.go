@@ -8,7 +8,7 @@ import (
 
 // Metrics of the topics module, which counts closed chats and handovers by topic.
 var (
-	Topic      = metric.FreeFormLabel("topic", 100, metric.PerBotAndChannel)
+	Topic      = metric.FreeFormLabel("topic", MaxNames, metric.PerBotAndChannel)
 	TopicChats = metric.Counter("bot_topic_chats_total",
 		"Number of closed chats that had a topic, by the chat's last topic and its outcome.",
 		Topic, metric.EnumLabel[session.Outcome]("outcome"))

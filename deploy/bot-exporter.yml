@@ -85,30 +85,30 @@ limits:
   browsers: 50
   # Maximum number of combinations of the title and destination labels of clicks, per bot and
   # channel.
-  clicks: 500
+  clicks: 1000
   # Maximum number of AI agent and workflow names (the agent label) per bot and channel.
-  agents: 500
+  agents: 1000
   # Maximum number of custom event names (the event label).
-  custom_events: 200
+  custom_events: 1000
   # Maximum number of values of the topic label per bot and channel.
-  topics: 100
+  topics: 1000
   # Maximum number of values of the segment label per bot and channel.
-  segments: 200
+  segments: 1000
   # Maximum number of combinations of the provider and model labels per bot and channel.
-  models: 50
+  models: 1000
   # Maximum number of values of the error label per bot and channel. The limit applies separately to
   # LLM calls and tool calls.
-  errors: 20
+  errors: 1000
   # Maximum number of values of the currency label.
-  currencies: 5
+  currencies: 1000
   # Maximum number of values of the tool label per bot and channel.
-  tools: 100
+  tools: 1000
   # Maximum number of values of the guardrail label.
-  guardrails: 50
+  guardrails: 1000
   # Maximum number of combinations of an evaluator and the label that it assigned in an evaluation.
-  evaluations: 200
+  evaluations: 1000
   # Maximum number of evaluators whose scores are tracked separately.
-  evaluators: 50
+  evaluators: 1000
   # Maximum total number of series in all KPI metrics, counting each histogram bucket as a series.
   # At the limit, all new label values are counted under __other__.
   series: 500000

@@ -42,7 +42,7 @@ func TestChangedSettingsKeepTotalsAndAreRecorded(t *testing.T) {
 	d = startServe(t, append(flags, "--time.zone=Asia/Tokyo", "--config.file="+testutil.TempFile(t, "c.yml", "limits: {agents: 1}"))...)
 	d.Ready()
 	require.Equal(t, before, d.kpis())
-	change := "time.zone: UTC -> Asia/Tokyo, limits.agents: 500 -> 1"
+	change := "time.zone: UTC -> Asia/Tokyo, limits.agents: 1000 -> 1"
 	require.Contains(t, d.Err.String(), change)
 	require.Contains(t, d.Err.String(), "from_message=501")
 	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
@@ -239,7 +239,7 @@ func TestReloadAppliesRuntimeSettings(t *testing.T) {
 	d.Signal(syscall.SIGHUP)
 	d.Until("a checkpoint is written", func() bool { return saved("100") })
 	d.Until("the new log level applies", debugging)
-	d.Until("the setting that needs a restart is logged", func() bool { return strings.Contains(d.Err.String(), "limits.agents: 500 -> 3") })
+	d.Until("the setting that needs a restart is logged", func() bool { return strings.Contains(d.Err.String(), "limits.agents: 1000 -> 3") })
 	require.EqualValues(t, 1, d.value("bot_exporter_config_last_reload_successful"))
 	require.Positive(t, d.value("bot_exporter_config_last_reload_success_timestamp_seconds"))
 

@@ -23,7 +23,7 @@ func TestExplicitSettingsOverrideFingerprint(t *testing.T) {
 	given := Defaults()
 	require.NoError(t, given.Load(strings.NewReader("limits: {tools: 9}\nlog: {level: debug}")))
 	by := given.InheritFrom(state.Fingerprint())
-	require.Equal(t, "time.zone: UTC -> Europe/Rome, limits.bots: 100 -> 7, limits.tools: 100 -> 9",
+	require.Equal(t, "time.zone: UTC -> Europe/Rome, limits.bots: 100 -> 7, limits.tools: 1000 -> 9",
 		strings.TrimPrefix(by.ChangesFrom(Defaults()), "chats.idle_timeouts: "+durationMapField{Defaults().KPIs.Session.IdleTimeouts}.yaml()+" -> "+
 			durationMapField{by.KPIs.Session.IdleTimeouts}.yaml()+", "))
 	require.Equal(t, 3*time.Hour, by.KPIs.Session.IdleTimeouts["fax"])

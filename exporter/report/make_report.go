@@ -114,7 +114,8 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 	b.Releases = b.releases()
 	b.channels = p.channelTable()
 	b.miscounted = b.handoverWarnings(slices.Concat(o.Handovers, b.result.handovers))
-	b.Warnings = slices.Concat(b.collectWarnings(), b.miscounted, b.traceWarnings(slices.Concat(o.Traces, b.result.traces)))
+	b.Warnings = slices.Concat(b.collectWarnings(), p.droppedNamesWarnings(), b.miscounted,
+		b.traceWarnings(slices.Concat(o.Traces, b.result.traces)))
 	if b.perBot != nil && !o.RowsOnly {
 		b.findings = b.significantChanges()
 	}

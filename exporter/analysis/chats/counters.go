@@ -12,7 +12,7 @@ import (
 )
 
 // maxItems limits the items of a tally, for a bot that puts IDs into names. Further items share the name metric.Other.
-const maxItems = 200
+const maxItems = collectors.MaxNames
 
 const nano = 1e9
 

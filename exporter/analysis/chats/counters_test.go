@@ -13,14 +13,14 @@ import (
 
 func TestItemsBeyondTheLimitShareOneCounter(t *testing.T) {
 	var story strings.Builder
-	for i := range 204 {
-		fmt.Fprintf(&story, "08:00:00 shop web a custom \"event\":\"e%d\"\n", i%203)
+	for i := range 1004 {
+		fmt.Fprintf(&story, "08:00:00 shop web a custom \"event\":\"e%d\"\n", i%1003)
 	}
 	r, records := readStory(t, Options{Tallies: []*collectors.Tally{customEvents}}, story.String())
-	assert.Equal(t, []string{"e199"}, r.ItemsOf(ChatsWithCustom)[199:])
-	assert.Equal(t, []string{"e199", metric.Other}, r.Items(customEvents)[199:])
+	assert.Equal(t, []string{"e999"}, r.ItemsOf(ChatsWithCustom)[999:])
+	assert.Equal(t, []string{"e999", metric.Other}, r.Items(customEvents)[999:])
 	count := func(item string) int { return int(r.Counter(customEvents, item).In(records[0])) }
-	assert.Equal(t, []int{2, 1, 3}, []int{count("e0"), count("e199"), count(metric.Other)})
+	assert.Equal(t, []int{2, 1, 3}, []int{count("e0"), count("e999"), count(metric.Other)})
 }
 
 func TestCasesListEachReplyCallAndRatingWithItsCorrections(t *testing.T) {

@@ -57,7 +57,7 @@ func Defaults() Options {
 		IdleTimeout: 30 * time.Minute, OperatorTimeout: 4 * time.Hour, RecontactWindow: 3 * day, MaxChats: 1_000_000,
 		FeedbackWindow: 7 * day, FeedbackMax: 1_000_000, VisitGap: 30 * time.Minute, UserRetention: 400 * day,
 		Windows: []Window{{"1d", day}, {"7d", 7 * day}, {"30d", 30 * day}},
-		MaxBots: 100, MaxChannels: 20, MaxDevices: 20, MaxBrowsers: 50, MaxAgents: 500, MaxTopics: 100, MaxSegments: 200,
+		MaxBots: 100, MaxChannels: 20, MaxDevices: 20, MaxBrowsers: 50, MaxAgents: 1000, MaxTopics: 1000, MaxSegments: 1000,
 	}
 }
 
