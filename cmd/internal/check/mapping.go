@@ -80,7 +80,8 @@ func (c *checker) checkForeign(where position, m *stream.Message) {
 	failed := false
 	hasTime := false
 	hasIDs := false
-	for _, out := range outputs {
+	for n := range outputs {
+		out := &outputs[n]
 		if out.Failure != nil {
 			c.checkEvent(where, eventfile.Message{Stored: m.Time}, &event.Event{}, []lint.Finding{t.addFailure(out.Failure)})
 			failed = true
