@@ -1,12 +1,14 @@
 package deploytest
 
 import (
+	"fmt"
 	"os/exec"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -55,6 +57,14 @@ const (
 	awaitReceiver  = "until bin/bot-exporter health 127.0.0.1:4318; do sleep 0.1; done\n"
 )
 
+// shippedNATS returns a script that starts NATS with a shipped configuration.
+func shippedNATS(t *testing.T, flags string) string {
+	t.Helper()
+	return fmt.Sprintf(`NATS_STORE_DIR=nats %q %s 2> nats.log &
+until grep -qs 'Server is ready' nats.log; do sleep 0.1; done
+`, proctest.Tool(t, "NATS_SERVER"), flags)
+}
+
 func TestOtherHostsReachOnlyThePortsThatTheUserOpens(t *testing.T) {
 	t.Parallel()
 	testutil.Slow(t)
@@ -63,8 +73,12 @@ func TestOtherHostsReachOnlyThePortsThatTheUserOpens(t *testing.T) {
 	readme := readREADMEBlocks(t)
 	for name, c := range map[string]struct{ script, want string }{
 		"README with embedded NATS": {readme.startEmbedded, allPortsClosed},
-		"settings of the package":   {startPackage, allPortsClosed},
-		"advice followed":           {"export BOT_EXPORTER_WEB_LISTEN_ADDRESS=:9850\n" + startPackage, "4222 closed, 4318 closed, 9850 open"},
+		"README with server.conf": {
+			shippedNATS(t, "-c deploy/nats/server.conf") + readme.startOnNATS + awaitExporter + readme.startReceiver,
+			"4222 closed, 4318 closed, 8222 closed, 9850 closed",
+		},
+		"settings of the package": {startPackage, allPortsClosed},
+		"advice followed":         {"export BOT_EXPORTER_WEB_LISTEN_ADDRESS=:9850\n" + startPackage, "4222 closed, 4318 closed, 9850 open"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			out := pasted(t, readerClone(t)+c.script+awaitExporter+awaitReceiver+probePorts)
@@ -72,4 +86,24 @@ func TestOtherHostsReachOnlyThePortsThatTheUserOpens(t *testing.T) {
 			assert.Equal(t, strings.HasSuffix(c.want, "9850 closed"), strings.Contains(out, advice), out)
 		})
 	}
+}
+
+// The test needs no container, because only the image's variables and the services' arguments decide the addresses.
+func TestContainersReachTheExporterAndNATSWithoutASetting(t *testing.T) {
+	t.Parallel()
+	testutil.Slow(t)
+	script := readerClone(t)
+	for _, match := range regexp.MustCompile(`(?m)^ENV (.*)`).FindAllStringSubmatch(read(t, deploy+"/docker/Dockerfile"), -1) {
+		script += "export " + match[1] + "\n"
+	}
+	services, _ := compose(t)
+	natsFlags := strings.Join(services["nats"].Command, " ")
+	require.Contains(t, natsFlags, "/etc/nats/")
+	script += shippedNATS(t, strings.ReplaceAll(natsFlags, "/etc/nats/", "deploy/nats/"))
+	script += "bin/bot-exporter --nats.create-stream --storage.path=data &\n" + awaitExporter
+	script += "bin/bot-exporter receive '--nats.subjects=bot.events.http.>' &\n" + awaitReceiver
+
+	out := pasted(t, script+probePorts)
+	assert.Equal(t, "4222 open, 4318 closed, 8222 closed, 9850 open", probeResults(out))
+	assert.NotContains(t, out, "unknown environment variable")
 }

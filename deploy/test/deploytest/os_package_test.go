@@ -135,6 +135,7 @@ func TestOneMachineGuideWorksAsPasted(t *testing.T) {
 			}
 			m.reboot()
 			m.checkUserMessages(sent)
+			assert.Equal(t, allPortsClosed, m.probePorts())
 			m.checkCrashRecovery()
 			m.run("sed", "-i", "s/group_wait: .*/group_wait: 1s/", "/usr/share/bot-exporter/alertmanager-email.yml") // avoid waiting for the email
 			mailbox := m.listen("127.0.0.1:25")
@@ -172,6 +173,8 @@ func TestOneMachineGuideWorksAsPasted(t *testing.T) {
 	}
 	send()
 	m.waitForScrapes("bot-exporter", "bot-exporter-receive")
+	assert.Equal(t, "25 closed, 4222 closed, 4318 open, 8222 closed, 9090 closed, 9093 closed, 9850 closed", m.probePorts(),
+		"the guides open only the receiver's port")
 
 	var alert *mail.Message
 	m.Until("an alert arrives by email", func() bool {
