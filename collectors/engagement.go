@@ -1,6 +1,9 @@
 package collectors
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
@@ -13,17 +16,49 @@ var (
 		metric.EnumLabel[session.Cohort]("cohort"), Window)
 	UserReturns = metric.Counter("bot_user_returns_total",
 		"Number of return visits. Every visit after a user's first visit is a return visit.")
+	UserIDs = metric.Counter("bot_user_ids_total",
+		"Number of chats and return visits that showed whether users can be recognized. The ID is 'missing' if a chat starts without "+
+			"a user ID, or with its own ID as the user ID.",
+		metric.EnumLabel[userID]("id"))
 )
+
+// userID tells whether an event shows that a user would be recognized on another visit.
+type userID uint8
+
+const (
+	idPresent userID = iota + 1
+	idMissing
+)
+
+func (id userID) String() string { return [...]string{"", "present", "missing", ""}[min(id, 3)] }
+
+// userIDOf returns 0 if the event shows neither. A chat's ID can identify a person too, which only a return visit proves. If no event
+// names that ID as the user, it must also be on a messenger, because a web visitor who resumes a chat would not be recognized later.
+func userIDOf(f *session.Fact, messengers []string) userID {
+	isChannel := func(name string) bool { return strings.EqualFold(name, f.Channel) }
+	switch {
+	case f.HasOwnUserID:
+		return idPresent
+	case f.IsReturnVisit && (!f.Anonymous || slices.ContainsFunc(messengers, isChannel)):
+		return idPresent
+	case f.Initiator != session.NotStarted:
+		return idMissing
+	}
+	return 0
+}
+
+var userIDSignal = required("user IDs", "events with a user other than the chat's ID", All(UserIDs).Is("id", idPresent)).inColumn("user").
+	onlyAfter(required("chats without user IDs", "", All(UserIDs).Is("id", idMissing)))
 
 // KPIs of engagement.
 var (
 	ReturningRate = Ratio("Returning rate",
 		"Percentage of active users who came back for another visit.",
-		cohort(session.CohortReturning), cohort(session.CohortActive)).lowIsBad().looksBack(EarlierVisits)
+		cohort(session.CohortReturning), cohort(session.CohortActive)).lowIsBad().looksBack(EarlierVisits).requires(&userIDSignal)
 	NewUserRate = Ratio("New user rate",
 		"Percentage of active users who used the bot for the first time.",
 		cohort(session.CohortNew),
-		cohort(session.CohortActive)).formerly("Share of new users").looksBack(EarlierVisits)
+		cohort(session.CohortActive)).formerly("Share of new users").looksBack(EarlierVisits).requires(&userIDSignal)
 	TotalUsers = Number("Total users",
 		"Number of unique users who interacted with the bot, whether new or returning.",
 		cohort(session.CohortActive))
@@ -48,11 +83,14 @@ func cohort(c session.Cohort) Count { return All(UsersCohort).Is("cohort", c) }
 func newEngagement(d deps) *Module {
 	cohorts := newCohorts(UsersCohort, d, session.CohortNew, session.CohortReturning, session.CohortActive)
 	returns := metric.NewCounterVec(UserReturns, d.pairs)
+	ids := metric.NewCounterVec1[userID](UserIDs, d.pairs)
 	return &Module{
 		Name: "engagement", Title: "Engagement",
-		families: []metric.Family{cohorts, returns},
+		families: []metric.Family{cohorts, returns, ids},
+		optional: []metric.Family{ids},
 		kinds:    event.KindsWithRole(event.SeesUser),
 		count: func(f *session.Fact) {
+			ids.Inc(f.Pair, userIDOf(f, d.cfg.Session.UserSessions))
 			if f.IsReturnVisit {
 				returns.Inc(f.Pair)
 			}

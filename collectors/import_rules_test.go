@@ -77,12 +77,13 @@ func under(pkg string, dirs ...string) bool {
 var allowedInternal = map[string][]string{
 	"collectors/baseline":               {"collectors/codec"},
 	"collectors":                        {"collectors/baseline", "collectors/session", "collectors/metric", "collectors/codec", "collectors/event"},
-	"collectors/session":                {"collectors/metric", "collectors/session/internal/table", "collectors/codec", "collectors/event"},
+	"collectors/session":                {"collectors/metric", "collectors/session/internal/table", "collectors/codec", "collectors/event", "collectors/event/placeholder"},
 	"collectors/metric":                 {"collectors/codec"},
 	"collectors/session/internal/table": {"collectors/codec"},
 	"collectors/self":                   {"collectors/metric", "collectors/event"},
 	"collectors/event/schema":           {"collectors/event"},
-	"collectors/event/lint":             {"collectors/event/spelling", "collectors/event"},
+	"collectors/event/lint":             {"collectors/event/placeholder", "collectors/event/spelling", "collectors/event"},
+	"collectors/event/placeholder":      {},
 	"collectors/event/spelling":         {},
 	"collectors/configfile":             {"collectors/event"},
 	"collectors/event":                  {},
@@ -113,6 +114,7 @@ var impureTime = []string{
 // without reports, advice for senders or traces.
 var core = []string{
 	"collectors", "collectors/baseline", "collectors/codec", "collectors/configfile", "collectors/event", "collectors/event/spelling",
+	"collectors/event/placeholder",
 	"collectors/metric", "collectors/self", "collectors/session", "collectors/session/internal/table",
 	"exporter/config", "exporter/engine", "exporter/expose", "exporter/history", "exporter/jetstream", "exporter/mapping",
 	"exporter/partition", "exporter/storage", "exporter/stream", "exporter/util/prefetch", "exporter/util/textinput",

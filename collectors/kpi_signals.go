@@ -24,6 +24,12 @@ type Signal struct {
 	// These fields are set only for the signals in [KPI.Requires].
 	Events  string   // the events that supply the signal, as a plural noun
 	Tallies []*Tally // count the same events as Evidence
+	// CoversBot makes an event on one channel count for all channels of the bot. It is set for the responses to requests, because
+	// a channel on which nobody ever responds is a total failure, and must not be left out as unknown.
+	CoversBot bool
+	// OnlyAfter, if set, is a signal that shows that this signal is missing. Without it, a channel is assumed to have this signal,
+	// so that the data of releases that counted neither signal keeps its values.
+	OnlyAfter *Signal
 
 	// These fields apply only to chat logs.
 	Columns  []string  // the columns that can supply the signal, as in the flag --column; the most usual column comes first
@@ -75,7 +81,7 @@ func required(name, events string, evidence Count, tallies ...*Tally) Signal {
 func RequiredSignals(modules []*Module) (list []*Signal) {
 	for _, m := range modules {
 		for i := range m.KPIs {
-			for _, s := range m.KPIs[i].signals() {
+			for _, s := range m.KPIs[i].Signals() {
 				if !slices.Contains(list, s) {
 					list = append(list, s)
 				}
@@ -85,38 +91,56 @@ func RequiredSignals(modules []*Module) (list []*Signal) {
 	return list
 }
 
-// signals returns the signals that the KPI or a term of its numerator requires.
-func (k KPI) signals() []*Signal {
+// Signals returns the signals that decide whether the KPI, or a term of its numerator, is known.
+func (k KPI) Signals() []*Signal {
 	list := slices.Clone(k.Requires)
 	for _, term := range k.Numerator.Series {
 		list = append(list, term.Requires...)
 	}
+	for _, s := range k.Requires {
+		if s.OnlyAfter != nil {
+			list = append(list, s.OnlyAfter)
+		}
+	}
 	return list
 }
 
-// Senders holds the bots that have sent each signal.
-type Senders map[*Signal]map[string]bool
+// Sender is a bot on one channel. The channel is empty for a signal that has [Signal.CoversBot].
+type Sender struct{ Bot, Channel string }
 
-// Lacks returns the first of the signals that the bot has never sent, or nil. It ignores the signals that have no entry.
-func (all Senders) Lacks(bot string, signals []*Signal) *Signal {
+// SenderOf returns the sender for which an event of the signal counts.
+func (s *Signal) SenderOf(bot, channel string) Sender {
+	if s.CoversBot {
+		return Sender{Bot: bot}
+	}
+	return Sender{bot, channel}
+}
+
+// Senders holds the senders of each signal.
+type Senders map[*Signal]map[Sender]bool
+
+// Lacks returns the first of the signals that a bot's channel lacks, or nil. It ignores the signals that have no entry.
+func (all Senders) Lacks(bot, channel string, signals []*Signal) *Signal {
 	for _, s := range signals {
-		if bots, ok := all[s]; ok && !bots[bot] {
+		senders, isTracked := all[s]
+		isAssumed := s.OnlyAfter != nil && !all[s.OnlyAfter][s.OnlyAfter.SenderOf(bot, channel)]
+		if isTracked && !isAssumed && !senders[s.SenderOf(bot, channel)] {
 			return s
 		}
 	}
 	return nil
 }
 
-// Add adds the bots in other, for the signals that have an entry.
+// Add adds the senders in other, for the signals that have an entry.
 func (all Senders) Add(other Senders) {
-	for s, bots := range all {
-		maps.Copy(bots, other[s])
+	for s, senders := range all {
+		maps.Copy(senders, other[s])
 	}
 }
 
 // IgnoreColumns removes the signals that a chat log has in columns, because a column covers all bots in the log.
 func (all Senders) IgnoreColumns() {
-	maps.DeleteFunc(all, func(s *Signal, _ map[string]bool) bool { return s.Columns != nil })
+	maps.DeleteFunc(all, func(s *Signal, _ map[Sender]bool) bool { return s.Columns != nil })
 }
 
 // userIDs returns the signal for metrics that are meaningless unless the input tells users apart. It
@@ -158,6 +182,10 @@ func (s Signal) reveals(a Aspect) Signal { s.Reveals = a; return s }
 func (s Signal) from(kinds ...event.Kind) Signal { s.Kinds = kinds; return s }
 
 func (s Signal) shownBy(evidence Count) Signal { s.Evidence = evidence; return s }
+
+func (s Signal) coversBot() Signal { s.CoversBot = true; return s }
+
+func (s Signal) onlyAfter(absence Signal) Signal { s.OnlyAfter = &absence; return s }
 
 func (s Signal) hasDefault() Signal { s.HasDefault = true; return s }
 

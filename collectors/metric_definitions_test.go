@@ -54,6 +54,7 @@ var notReported = map[*metric.Def]string{
 	ChatsEnded: "outcomes are more informative", ChatsRecontacted: "refers to chats from an earlier period",
 	Feedback: "reports use the current ratings", FeedbackChanges: "reports use the current ratings",
 	CSATChanges: "reports use the current ratings", Questions: "reports show unanswered users as abandoned chats",
+	ResponsesUntimed: "reports have no count of responses", UserIDs: "only decides whether the returning rate is known",
 }
 
 func TestEveryCounterIsReported(t *testing.T) {

@@ -77,7 +77,7 @@ func chatsBoard(b *board) {
 		b.lines("User messages and replies", "Number of user messages, and of the bot's replies to them. If messages continue while "+
 			"replies stop, the bot is not responding. Greetings and proactive messages are not replies.").
 			series("user messages", b.perStep(collectors.UserMessageCount), color(second)).
-			series("bot replies", b.perStep(count(collectors.TimeToAnswer.Denominator)), color(primary)).
+			series("bot replies", b.perStep(count(collectors.BotAnswers)), color(primary)).
 			watchedBy("BotSilent").noValue(noMessage),
 		b.quantileTrend("Response time", "the time from a user's first unanswered message to the bot's reply", collectors.TimeToAnswer).
 			noValue(noAnswer),

@@ -23,9 +23,11 @@ func engagementModule() module {
 func engagementBoard(b *board) {
 	one := promql.Number(1)
 	newOrBack := share("", collectors.All(collectors.UsersCohort).Is("cohort", "new", "returning"), collectors.TotalUsers.Numerator)
+	newOrBack.Requires = collectors.ReturningRate.Requires
+	const noUserID = "No users with IDs"
 
 	b.line(7,
-		b.kpi(collectors.ReturningRate).noValue(noUser).withWidth(6),
+		b.kpi(collectors.ReturningRate).noValue(noUserID).withWidth(6),
 		b.multiStat("User counts"+userWindowSuffix,
 			"Number of unique users, new users and returning users. A new user who comes back counts as both new and returning, so the "+
 				"two can add up to more than the total."+rollingWindowNote,
@@ -38,7 +40,7 @@ func engagementBoard(b *board) {
 			instant("new, visited once", one.Sub(b.total(collectors.ReturningRate)), color(second)).
 			instant("new, returned", b.total(newOrBack).Sub(one), color(third)).
 			instant("seen before, returned", one.Sub(b.total(collectors.NewUserRate))).
-			set(units[collectors.UnitRatio]...).set(axisMax(1)).noValue(noUser),
+			set(units[collectors.UnitRatio]...).set(axisMax(1)).noValue(noUserID),
 	)
 	b.line(12,
 		b.countTrend(collectors.ReturnVisits).noValue("No recent data on return visits"),

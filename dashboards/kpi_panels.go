@@ -64,11 +64,15 @@ func requiresNote(k collectors.KPI) string {
 	if k.RequiredPerBot() == nil {
 		return ""
 	}
-	var events []string
+	var conditions []string
 	for _, s := range k.Requires {
-		events = append(events, s.Events)
+		sender := "a channel"
+		if s.CoversBot {
+			sender = "a bot"
+		}
+		conditions = append(conditions, sender+" only once it has sent "+s.Events)
 	}
-	return fmt.Sprintf("\n\n%q includes a bot only once it has sent %s.", k.Name, strings.Join(events, " and "))
+	return fmt.Sprintf("\n\n%q includes %s.", k.Name, strings.Join(conditions, ", and "))
 }
 
 // lowerFirst converts the first letter of a name to lower case, unless the name starts with an

@@ -37,9 +37,15 @@ func (b *board) usualOver(baseline *collectors.Baseline, w promql.Window, by ...
 	return expected.Div(b.usualCases(baseline, w, by...))
 }
 
+// ofKnownChannels returns the increase of a baseline's counter, without the channels for which its KPI is unknown.
+func (b *board) ofKnownChannels(d *metric.Def, baseline *collectors.Baseline, w promql.Window, by ...metric.Label) promql.Expr {
+	increase := b.ofBaseline(d, baseline).Increase(b.sampled(w))
+	return b.scope.OfSenders(increase, baseline.Measures[0].KPI.RequiredPerBot(), b.sampled(w), "").Sum(by...)
+}
+
 // usualCases returns the denominator of a usual value. A baseline observes no bot that lacks its signal, but a KPI can include such bots.
 func (b *board) usualCases(baseline *collectors.Baseline, w promql.Window, by ...metric.Label) promql.Expr {
-	cases := b.ofBaseline(collectors.BaselineObservations, baseline).In(b.sampled(w), by...).Where(">", 0)
+	cases := b.ofKnownChannels(collectors.BaselineObservations, baseline, w, by...).Where(">", 0)
 	if k := baseline.Measures[0].KPI; k.IncludesAllBots {
 		return cases.Add(b.scope.CasesWithoutSignal(k, b.sampled(w)))
 	}
@@ -56,7 +62,7 @@ func (b *board) badDay(baseline *collectors.Baseline, minSample int) promql.Expr
 	// During an incident, the exporter has ruled out chance with more events than one window holds.
 	weight := promql.Number(0).Mul(b.whileWorseThanUsual(baseline)).Or(shareOfMinSample)
 	chance := promql.Number(standardErrors).Squared().Mul(total(collectors.BaselineVariance)).Mul(weight)
-	margin := total(collectors.BaselineTolerance).Squared().Add(chance).Func("sqrt")
+	margin := b.ofKnownChannels(collectors.BaselineTolerance, baseline, smoothing).Squared().Add(chance).Func("sqrt")
 	expected := total(collectors.BaselineExpected)
 	if lowIsBad(baseline) {
 		return expected.Sub(margin).Div(b.usualCases(baseline, smoothing)).Func("clamp_min", baseline.Scale.Worst)

@@ -97,6 +97,9 @@ func TestBadDayDoesNotAllowForChanceDuringAnIncident(t *testing.T) {
 				for counter, perChat := range map[string]float64{"observations": 1, "expected": k.usual, "tolerance": 0.04, "variance": 0.09} {
 					h.Load(t, 5*time.Minute, fmt.Sprintf(`bot_baseline_%s_total{bot="shop",kpi=%q} 0+%fx60`, counter, k.kpi, 25*perChat))
 				}
+				// The KPI is unknown for a channel without fallbacks, so its replies must not dilute the usual value.
+				h.Load(t, 5*time.Minute, `bot_fallbacks_total{bot="shop"} 1x60`)
+				h.Load(t, 5*time.Minute, `bot_baseline_observations_total{bot="shop",channel="buttons",kpi="fallback"} 0+25x60`)
 				subject := fmt.Sprintf("{bot=%q,kpi=%q,direction=%q} ", c.bot, k.kpi, c.direction)
 				h.Load(t, 5*time.Minute, "bot_incident_start_timestamp_seconds"+subject+c.starts)
 				h.Load(t, 5*time.Minute, "bot_incident_recovery_start_timestamp_seconds"+subject+c.recoveries)

@@ -44,7 +44,7 @@ func (b *board) botTable() *panel {
 	p.column(messages, b.lastHour(collectors.UserMessageCount.Numerator), dashboardLink("bot-traffic"))
 
 	questions := b.lastHour(collectors.All(collectors.Questions)).Where(">=", minQuestions)
-	answered := b.lastHour(collectors.All(collectors.ResponseTime)).Div(questions)
+	answered := b.lastHour(collectors.AllAnswers).Div(questions)
 	p.column("Unanswered", promql.Number(1).Sub(answered).Func("clamp_min", 0),
 		append(upperLimit(unansweredThreshold).fields(), unit(unitShare), coloredText(), dashboardLink("bot-chats"))...)
 

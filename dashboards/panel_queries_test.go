@@ -49,43 +49,46 @@ func TestQueriesAreShort(t *testing.T) {
 	const perBucket = 100       // the service level reads a bucket as its third counter
 	const perOpenChats = 110    // the containment rate waits for the open chats of a new bot
 	const perLateAnswers = 130  // a count of missed handovers subtracts the late answers
+	const perUntimed = 130      // a count of replies adds the replies without a time
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		if strings.Contains(where, "/Firing alerts/") { // most of this query finds the likely cause, and the time range of each link
-			require.LessOrEqual(t, queryLength(q.Expr), 1629, where)
+			assert.LessOrEqual(t, queryLength(q.Expr), 1629, where)
 			return
 		}
 		if *q.LegendFormat == "above usual" { // this query has three counters in two periods, and looks for an incident
-			require.LessOrEqual(t, queryLength(q.Expr), 1300, where)
+			assert.LessOrEqual(t, queryLength(q.Expr), 1300, where)
 			return
 		}
 		if strings.Contains(where, "/Alert history") { // these queries also build their links
-			require.LessOrEqual(t, queryLength(q.Expr), 450, where)
+			assert.LessOrEqual(t, queryLength(q.Expr), 450, where)
 			return
 		}
 		if *q.LegendFormat == badDayLine { // this query has five counters, and looks for an incident and its recovery
-			require.LessOrEqual(t, queryLength(q.Expr), 1300+perSenderFilter*strings.Count(q.Expr, " on (bot) "), where)
+			assert.LessOrEqual(t, queryLength(q.Expr), 1300+perSenderFilter*strings.Count(q.Expr, "max_over_time(bot_"), where)
 			return
 		}
 		if strings.HasSuffix(*q.LegendFormat, peakLine) { // these queries have four counters
-			require.LessOrEqual(t, queryLength(q.Expr), 2*400+perSenderFilter*strings.Count(q.Expr, "proactive"), where)
+			assert.LessOrEqual(t, queryLength(q.Expr), 2*400+perSenderFilter*strings.Count(q.Expr, "proactive"), where)
 			return
 		}
 		if strings.Contains(q.Expr, promql.End) && strings.Contains(q.Expr, "kpi=") { // these queries also look for an incident
-			require.LessOrEqual(t, queryLength(q.Expr), 1000+perSenderFilter*strings.Count(q.Expr, "proactive"), where)
+			assert.LessOrEqual(t, queryLength(q.Expr), 1000+perSenderFilter*strings.Count(q.Expr, "proactive"), where)
 			return
 		}
 		isErrorDot := strings.HasPrefix(*q.LegendFormat, latestPoint+", {{bot}}")
 		isSampledQuantile := strings.Contains(q.Expr, ":$__interval]") && *q.Instant
 		isSegmentScore := strings.Contains(q.Expr, collectors.SegmentCSATChanges.Name)
 		if *q.LegendFormat == topLegend || isErrorDot || isSampledQuantile || isSegmentScore { // these have three or more counters
-			require.LessOrEqual(t, queryLength(q.Expr), 700, where)
+			assert.LessOrEqual(t, queryLength(q.Expr), 700, where)
 			return
 		}
 		value, _, _ := strings.Cut(q.Expr, "\nand on () last_over_time(") // the check for a complete earlier period is on its own line
 		limit := 400 + perSenderFilter*strings.Count(value, " on (bot) ") + perBucket*strings.Count(value, ",le=~")
 		limit += perLateAnswers * strings.Count(value, "bot_handover_late_total")
+		limit += perSenderFilter * strings.Count(value, " on (bot, channel) ")
+		limit += perUntimed * strings.Count(value, "_untimed_total")
 		limit += perOpenChats * strings.Count(value, "delta(bot_chats_open")
-		require.LessOrEqual(t, queryLength(value), limit, where)
+		assert.LessOrEqual(t, queryLength(value), limit, where)
 	})
 }
 
@@ -189,7 +192,8 @@ var notShown = map[string]string{
 	"the lag covers it":                  "bot_exporter_applied_sequence bot_exporter_replay_remaining_messages bot_exporter_replay_rate bot_exporter_stream_origin_lag_messages",
 	"the checkpoint age covers it": "bot_exporter_checkpoint_duration_seconds bot_exporter_checkpoint_size_bytes bot_exporter_checkpoint_failures_total " +
 		"bot_exporter_checkpoint_rejected_total bot_exporter_mark_failures_total",
-	"the cost includes it": "bot_llm_cache_write_tokens_total bot_llm_reasoning_tokens_total",
+	"it only hides unknown rates": collectors.UserIDs.Name,
+	"the cost includes it":        "bot_llm_cache_write_tokens_total bot_llm_reasoning_tokens_total",
 	"not actionable": "bot_chats_open bot_events_waiting bot_exporter_stream_epoch bot_exporter_redelivered_messages_total bot_exporter_config_last_reload_success_timestamp_seconds " +
 		"bot_exporter_fold_duration_seconds bot_exporter_scrape_duration_seconds bot_events_clock_doubted_total",
 	"shown in panel titles": self.TimeZone.Name + " " + self.TimeZoneOffset.Name,

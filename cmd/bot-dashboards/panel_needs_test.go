@@ -207,13 +207,15 @@ func (p *panelInputs) losesSignal(part visibleValues) bool {
 		}
 		return part[s.Metric][[2]string{s.Where[0].Label.Name, s.Where[0].Values[0]}]
 	}
-	return slices.ContainsFunc(p.signals, func(s *collectors.Signal) bool { return !slices.ContainsFunc(s.Evidence.Series, isVisible) })
+	has := func(s *collectors.Signal) bool { return slices.ContainsFunc(s.Evidence.Series, isVisible) }
+	return slices.ContainsFunc(p.signals, func(s *collectors.Signal) bool { return !has(s) && (s.OnlyAfter == nil || has(s.OnlyAfter)) })
 }
 
 func (p *panelInputs) addQuery(query string) {
 	query = strings.ReplaceAll(query, `{outcome="transferred"} > 0`, "") // it only hides router bots, so no panel needs it
 	for _, s := range requiredSignals {
-		if strings.Contains(query, "max_over_time("+s.Evidence.Series[0].Metric.Name) {
+		showsAbsence := slices.ContainsFunc(requiredSignals, func(other *collectors.Signal) bool { return other.OnlyAfter == s })
+		if !showsAbsence && strings.Contains(query, "max_over_time("+s.Evidence.Series[0].Metric.Name) {
 			p.signals = append(p.signals, s)
 		}
 	}

@@ -38,8 +38,8 @@ func TestNoCommandTakesAUsersPauseForAResponseTime(t *testing.T) {
 		"report --format=json":      `Average time to the assistant's answer","unit":"seconds","value":null`,
 		"chats --format=json":       `"user_messages":2,"bot_messages":1,"operator_messages":0,"answers":1,"answer_seconds":null`,
 		"why BotAnswersSlow":        "this KPI is unknown, " + reason,
-		"verdict --from=2026-03-04": "Average bot response time, Slow reply rate.\n",
-		"replay":                    `bot_response_seconds_sum{bot="shop",channel="web",sender="bot"} 0` + "\n",
+		"verdict --from=2026-03-04": "Tool error rate, Average bot response time, Slow reply rate, ",
+		"replay":                    `bot_response_seconds_count{bot="shop",channel="web",sender="bot"} 0` + "\n",
 		"check":                     "response times are unknown",
 	}) {
 		t.Run(command, func(t *testing.T) {

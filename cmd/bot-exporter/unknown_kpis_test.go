@@ -31,7 +31,7 @@ func TestCommandsDoNotReportWhatTheLayoutDictates(t *testing.T) {
 		"why BotChatsAbandoned":                        {"This KPI is unknown, because every row has an answer"},
 		"why BotChatsAbandoned --format=json":          {`"rate": null`, `"unknown_reason": "every row has an answer`},
 		"why BotChatsAbandoned --column=handover=next": {"Overall, 0% of 720 chats"},
-		"verdict --from=2026-03-04 --format=json":      {`"Containment rate","Chats that end after one message","Average`, `"Containment rate" is unknown`},
+		"verdict --from=2026-03-04 --format=json":      {`"Containment rate","Chats that end after one message"]`, `"Containment rate" is unknown`},
 		"check":  {"No column was recognized for handovers"},
 		"replay": {`bot_chats_outcome_total{bot="shop",channel="web",outcome="contained"} 720`},
 	}) {

@@ -5,17 +5,21 @@ import (
 	"unique"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/event/placeholder"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
 // Inherit gives a mapped event the bot, the channel and the required user that it lacks, and remembers its chat for later events. The
 // values come from the latest chat that has the event's chat ID and does not contradict the event. If there is no such chat, the event
-// stays incomplete, or becomes a stray (see [event.Event.Stray]). The argument now is the stream time.
+// stays incomplete, or becomes a stray (see [event.Event.Stray]). A placeholder is no user. The argument now is the stream time.
 //
 // The origins track for themselves whether a chat is open, because the caller may go on to count only some of the events.
 func (t *State) Inherit(e *event.Event, now int64) {
 	e.Stray = false
+	if placeholder.IsUser(e.User) {
+		e.User = ""
+	}
 	if e.Chat == "" {
 		return
 	}

@@ -37,7 +37,7 @@ func (w identity) isNamed() bool { return w.key != (table.Key{}) && !isAnonymous
 // the event reports, both in the person's record and in c, which is nil if the chat is not open.
 func (t *State) identify(f *Fact, c *chat) identity {
 	w := identity{key: t.userKey(f.Event)}
-	if f.Mapped && f.LacksUser() {
+	if f.LacksUser() {
 		w.key = t.assumeAnonymous(f, c)
 	}
 	device, browser := t.reportedClient(f.Event)

@@ -16,16 +16,38 @@ func (s Scope) SampleSize(k collectors.KPI, w, ago Window, by ...metric.Label) E
 	return s.count(k.Denominator, k, w, ago, by)
 }
 
-// OfSenders keeps the series of the bots that had sent all of the signals by the end of the window. The counters are cumulative, so
-// a bot that has stopped sending a signal still counts.
+// OfSenders keeps the series of the channels that had sent all of the signals by the end of the window. The counters are cumulative, so
+// a channel that has stopped sending a signal still counts.
 func (s Scope) OfSenders(e Expr, signals []*collectors.Signal, w, ago Window) Expr {
 	if !s.HideUnknown {
 		return e
 	}
 	for _, signal := range signals {
-		e = e.And(s.senders(signal, w, ago), metric.Bot)
+		on := []metric.Label{metric.Bot, metric.Channel}
+		if signal.CoversBot {
+			on = on[:1]
+		}
+		senders := s.senders(signal, w, ago)
+		if signal.OnlyAfter == nil {
+			e = e.And(senders, on...)
+		} else {
+			e = e.Unless(s.senders(signal.OnlyAfter, w, ago).Unless(senders, on...), on...)
+		}
 	}
 	return e
+}
+
+// countWithoutExcluded is like count for a KPI that has [collectors.KPI.Excluded].
+func (s Scope) countWithoutExcluded(c collectors.Count, k collectors.KPI, w, ago Window, by []metric.Label) Expr {
+	var excluded []Expr
+	for _, p := range k.Excluded { // Every channel has a series of this counter.
+		series := s.Of(collectors.Fallbacks).Is(metric.Bot, p.Bot).Is(metric.Channel, p.Channel)
+		excluded = append(excluded, series.Ago(ago).EachOver("last_over_time", w))
+	}
+	k.Excluded = nil
+	pair := []metric.Label{metric.Bot, metric.Channel}
+	others := slices.DeleteFunc(slices.Clone(by), func(l metric.Label) bool { return slices.Contains(labelNames(pair), l.Name) })
+	return s.count(c, k, w, ago, slices.Concat(pair, others)).Unless(Union(excluded...), pair...).Sum(by...)
 }
 
 // CasesWithoutSignal returns the part of a KPI's denominator that comes from the bots that lack its only required signal.
@@ -37,7 +59,7 @@ func (s Scope) CasesWithoutSignal(k collectors.KPI, w Window) Expr {
 func (s Scope) senders(signal *collectors.Signal, w, ago Window) Expr {
 	var evidence []Expr
 	for _, from := range signal.Evidence.Series {
-		// An event on any channel shows that the bot's code sends the signal, so the variables do not apply.
+		// The variables do not apply, because an event on another channel can count too.
 		evidence = append(evidence, s.withoutVariables().Series(from).Ago(ago).EachOver("max_over_time", w).Where(">", 0))
 	}
 	senders := Union(evidence...)
@@ -45,7 +67,7 @@ func (s Scope) senders(signal *collectors.Signal, w, ago Window) Expr {
 	return senders
 }
 
-// signalsToCheck returns the signals of a KPI for which the series is no evidence. A bot that lacks any other signal adds only 0 to a sum.
+// signalsToCheck returns the signals of a KPI for which the series is no evidence. A channel that lacks any other signal adds only 0 to a sum.
 func signalsToCheck(k collectors.KPI, from collectors.Series) []*collectors.Signal {
 	if k.IncludesAllBots { // The denominator has all bots, so only an empty numerator can make the KPI unknown.
 		return k.Requires

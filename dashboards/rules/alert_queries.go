@@ -54,8 +54,13 @@ func (sel selection) withMinCount(e promql.Expr, c collectors.Count, w, ago Dura
 // existedAgo returns a query that has a result if the count's series already existed the given time
 // ago. Alerts use it to avoid treating a partly covered window as complete.
 func (sel selection) existedAgo(c collectors.Count, ago Duration, per ...metric.Label) promql.Expr {
-	earlier := sel.scope.Series(c.Series[0]).Ago(ago.window()).EachOver("last_over_time", hour.window())
-	return earlier.Sum(groupLabels(sel.perInstallation(), c, per)...)
+	var earlier []promql.Expr
+	for i, series := range c.Series {
+		if i == 0 || series.Optional && !series.Minus {
+			earlier = append(earlier, sel.scope.Series(series).Ago(ago.window()).EachOver("last_over_time", hour.window()))
+		}
+	}
+	return promql.Union(earlier...).Sum(groupLabels(sel.perInstallation(), c, per)...)
 }
 
 // minCountAround returns a query for how many events there were, at the least, around an earlier

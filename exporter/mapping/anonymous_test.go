@@ -36,7 +36,8 @@ func tell(t *testing.T, story []string) (*counter, storyResult) {
 	maps.DeleteFunc(visits, func(_ session.Visit, users int) bool { return users == 0 })
 	var series []string
 	for line := range strings.Lines(c.metrics()) {
-		if !strings.HasSuffix(line, " 0\n") {
+		// Only the counter of user IDs tells anonymous users from named users.
+		if !strings.HasSuffix(line, " 0\n") && !strings.HasPrefix(line, collectors.UserIDs.Name) {
 			series = append(series, line)
 		}
 	}

@@ -224,9 +224,9 @@ func TestEventsInheritFromTheLatestChatThatFits(t *testing.T) {
 
 func TestClosedChatPassesOnItsLastUserOnlyWhereOneIsRequired(t *testing.T) {
 	c := newCounter(t, collectors.Defaults())
-	c.say("0s chat.started bot=shop channel=web user=guest id=1")
+	c.say("0s chat.started bot=shop channel=web user=guest-1 id=1")
 	ada := c.apply(0, fields{"type": "message.user", "chat": 7, "user": "ada"}).UserKey
-	c.say("0s chat.started bot=shop channel=web user=guest id=1") // a duplicate
+	c.say("0s chat.started bot=shop channel=web user=guest-1 id=1") // a duplicate
 	c.say("1h csat.submitted user=respondent")
 	assert.Zero(t, c.apply(0, fields{"type": "feedback.given", "chat": 7}).UserKey)
 	assert.Equal(t, ada, c.apply(0, fields{"type": "message.user", "chat": 7}).UserKey)

@@ -15,7 +15,7 @@ func CurrentByBot(families []metric.Family, now time.Time, windows []time.Durati
 	kpis = slices.Concat(kpis, progressKPIs())
 	for i := range kpis {
 		read := kpis[i].Numerator.And(kpis[i].Denominator)
-		for _, signal := range kpis[i].Requires {
+		for _, signal := range kpis[i].Signals() {
 			read = read.And(signal.Evidence)
 		}
 		for _, s := range read.Series {

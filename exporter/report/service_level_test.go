@@ -80,8 +80,11 @@ func TestServiceLevelIsTheSameInEverySource(t *testing.T) {
 func TestServiceLevelIsUnknownInAChatLogWithoutTimes(t *testing.T) {
 	var l chatLog
 	l.handovers(logStart, "shop", 0, 0, 0, neverAccepted)
+	for i := range l {
+		l[i].Untimed = l[i].Kind == event.HandoverAccepted
+	}
 	r := l.report(t, nil)
-	requireValues(t, r, map[string]string{"Service level": "", "Missed handover rate": "0.25"})
+	requireValues(t, r, map[string]string{"Service level": "", "Average handover wait time": "", "Missed handover rate": "0.25"})
 	require.Contains(t, render(t, r.HTML), "Unknown, because no separate times for handover requests and their replies were recognized.")
 }
 

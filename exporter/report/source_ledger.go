@@ -219,11 +219,11 @@ func (l *ledger) sum(terms []int, group string, from, to snapshot) (sum float64,
 	return max(0, toBillionths(sum)), true
 }
 
-// change returns the change in one operand, without the bots that lack a required signal. It returns false if no series is left.
+// change returns the change in one operand, without the channels that lack a required signal. It returns false if no series is left.
 func (l *ledger) change(i int, group string, from, to snapshot) (v float64, ok bool) {
 	t := &l.terms[i]
 	for _, s := range t.slots[group] {
-		if s.index >= len(to[i]) || l.senders.Lacks(s.bot, t.requires) != nil {
+		if s.index >= len(to[i]) || l.senders.Lacks(s.pair.Bot, s.pair.Channel, t.requires) != nil {
 			continue
 		}
 		ok = true

@@ -10,7 +10,7 @@ import (
 
 // handoverSignal stands for all signals that reveal a handover.
 var handoverSignal = sync.OnceValue(func() *collectors.Signal {
-	s := &collectors.Signal{}
+	s := &collectors.Signal{CoversBot: true}
 	for _, m := range sharedCatalog() {
 		for i := range m.Signals {
 			if m.Signals[i].Reveals == collectors.AspectHandover {
@@ -31,11 +31,26 @@ func BotsWithHandovers(families []metric.Family) map[string]bool {
 	return botsWith(handoverSignal().Evidence, families, 0)
 }
 
-// SendersIn returns the bots for which the families have counted each signal.
+// sendersOf returns the senders for which a series of the signal's evidence is positive at the given time.
+func sendersOf(s *collectors.Signal, families []metric.Family, at int64) map[collectors.Sender]bool {
+	l := newLedger(families, &Query{KPIs: []collectors.KPI{{Numerator: s.Evidence}}, By: []metric.Label{metric.Bot, metric.Channel}})
+	senders := map[collectors.Sender]bool{}
+	for term, sums := range l.read(at) {
+		for i, group := range l.terms[term].groups {
+			if sums[i] > 0 {
+				labels := splitLabels(group, 2)
+				senders[s.SenderOf(labels[0], labels[1])] = true
+			}
+		}
+	}
+	return senders
+}
+
+// SendersIn returns the senders for which the families have counted each signal.
 func SendersIn(families []metric.Family) collectors.Senders {
 	senders := collectors.Senders{}
 	for _, s := range TrackedSignals() {
-		senders[s] = botsWith(s.Evidence, families, 0)
+		senders[s] = sendersOf(s, families, 0)
 	}
 	return senders
 }
@@ -57,7 +72,7 @@ func CountedIn(families []metric.Family) Counted {
 	return counted
 }
 
-// findSenders sets Result.Senders. A file has only the increases of its day, so if a bot lacks a signal in the files that were
+// findSenders sets Result.Senders. A file has only the increases of its day, so if a channel lacks a signal in the files that were
 // read, it asks the exporter's counters. It then searches the skipped files that the counters do not cover, newest first.
 func (r *historyReader) findSenders(skipped []history.File) {
 	const batch = 30    // files between two checks
@@ -90,9 +105,9 @@ func (r *historyReader) findSenders(skipped []history.File) {
 }
 
 func hasFurtherSenders(senders, known collectors.Senders) bool {
-	for signal, bots := range senders {
-		for bot := range bots {
-			if !known[signal][bot] {
+	for signal := range senders {
+		for sender := range senders[signal] {
+			if !known[signal][sender] {
 				return true
 			}
 		}
@@ -112,8 +127,8 @@ func (r *historyReader) hidesValues(anyRate bool) bool {
 		if anyRate || k.LowIsBad {
 			cases = k.Denominator
 		}
-		for bot := range botsWith(cases, r.families, 0) {
-			if r.result.Senders.Lacks(bot, k.Requires) != nil {
+		for p := range sendersOf(&collectors.Signal{Evidence: cases}, r.families, 0) {
+			if r.result.Senders.Lacks(p.Bot, p.Channel, k.Requires) != nil {
 				return true
 			}
 		}

@@ -25,9 +25,9 @@ type term struct {
 }
 
 // slot is the position of a sum in a snapshot. A group has one slot, unless the term requires signals. It then has a slot for each
-// bot, because only the end of the input shows which bots count.
+// bot and channel, because only the end of the input shows which of them count.
 type slot struct {
-	bot   string
+	pair  Pair
 	index int
 }
 
@@ -69,18 +69,18 @@ func (t *term) group(labels []string) (group string, matches bool) {
 
 // indexOf returns the index of the slot for a series in a group. It adds the slot and the group if necessary.
 func (t *term) indexOf(group string, labels []string) int {
-	bot := ""
+	var pair Pair
 	if t.requires != nil {
-		bot = labels[0]
+		pair = Pair{labels[0], labels[1]}
 	}
 	slots := t.slots[group]
-	if i := slices.IndexFunc(slots, func(s slot) bool { return s.bot == bot }); i >= 0 {
+	if i := slices.IndexFunc(slots, func(s slot) bool { return s.pair == pair }); i >= 0 {
 		return slots[i].index
 	}
 	if slots == nil {
 		t.groups = append(t.groups, group)
 	}
-	t.slots[group] = append(slots, slot{bot, t.size})
+	t.slots[group] = append(slots, slot{pair, t.size})
 	t.size++
 	return t.size - 1
 }

@@ -59,14 +59,9 @@ func (in *fileInput) needsEvidence(s *collectors.Signal) bool {
 
 // botsWith returns the bots for which a series of the evidence is positive at the given time.
 func botsWith(evidence collectors.Count, families []metric.Family, at int64) map[string]bool {
-	l := newLedger(families, &Query{KPIs: []collectors.KPI{{Numerator: evidence}}, By: []metric.Label{metric.Bot}})
 	bots := map[string]bool{}
-	for term, sums := range l.read(at) {
-		for i, bot := range l.terms[term].groups {
-			if sums[i] > 0 {
-				bots[bot] = true
-			}
-		}
+	for sender := range sendersOf(&collectors.Signal{Evidence: evidence}, families, at) {
+		bots[sender.Bot] = true
 	}
 	return bots
 }
@@ -99,8 +94,11 @@ func (r *Report) hasLayout(layout collectors.LogLayout, within Pair) bool {
 }
 
 // hides reports whether the matching bots lack every signal that would reveal the aspect. Only a file can hide an aspect other than
-// handovers.
+// handovers and users.
 func (r *Report) hides(a collectors.Aspect, within Pair) bool {
+	if a == collectors.AspectUser {
+		return r.missingSignal(&collectors.ReturningRate, within) != nil
+	}
 	if in := r.result.file; in != nil {
 		return !slices.ContainsFunc(in.signals, func(s collectors.Signal) bool { return s.Reveals == a && !r.lacks(&s, within) })
 	}
@@ -109,7 +107,7 @@ func (r *Report) hides(a collectors.Aspect, within Pair) bool {
 		return false
 	}
 	if bot := cmp.Or(within.Bot, r.filter.Bot); bot != "" {
-		return !handovers[bot]
+		return !handovers[collectors.Sender{Bot: bot}]
 	}
 	return len(handovers) == 0
 }
@@ -129,26 +127,35 @@ func (r *Report) missingSignal(k *collectors.KPI, within Pair) *collectors.Signa
 	return nil
 }
 
-// excludedBots returns the matching bots that lack a signal that the KPI requires, those signals, and whether no other bot matches.
+// excludedBots names the matching bots and channels that lack a signal that the KPI requires. It also returns those signals, and
+// whether no other channel matches.
 func (r *Report) excludedBots(k *collectors.KPI, within Pair) (bots []string, signals []*collectors.Signal, all bool) {
 	if k.Requires == nil {
 		return nil, nil, false
 	}
-	hasSender := false
+	var excluded []Pair
+	isIncluded := map[string]bool{} // by bot
 	for _, p := range r.result.Pairs {
 		if !r.filter.Matches(p) || !within.Matches(p) {
 			continue
 		}
-		if s := r.result.Senders.Lacks(p.Bot, k.Requires); s != nil {
-			bots = appendNew(bots, p.Bot)
+		if s := r.result.Senders.Lacks(p.Bot, p.Channel, k.Requires); s != nil {
+			excluded = append(excluded, p)
 			signals = append(signals, s)
 		} else {
-			hasSender = true
+			isIncluded[p.Bot] = true
 		}
+	}
+	for _, p := range excluded {
+		name := p.Bot
+		if isIncluded[p.Bot] {
+			name += " on " + p.Channel
+		}
+		bots = appendNew(bots, name)
 	}
 	slices.Sort(bots)
 	slices.SortFunc(signals, func(a, b *collectors.Signal) int { return cmp.Compare(a.Name, b.Name) })
-	return bots, signals, bots != nil && !hasSender
+	return bots, signals, bots != nil && len(isIncluded) == 0
 }
 
 // missingForItem is like missingSignal for one item of a KPI, given as its label values. An item can
@@ -201,7 +208,7 @@ func (r *Report) explainUnknown(k *collectors.KPI, rows []Row) {
 		note = "The value is unknown where " + log.reason(missing...) + "." + log.advice(missing...)
 	case k.Name == collectors.Containment.Name:
 		note = r.containmentNote()
-	case !k.IncludesAllBots:
+	case !k.IncludesAllBots && hasSampleSize(k):
 		if bots, signals, _ := r.excludedBots(k, Pair{}); bots != nil {
 			note = "Excludes " + joinWords(bots, "and") + ", for which " + log.reason(signals...) + "."
 		}

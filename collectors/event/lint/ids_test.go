@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/event/placeholder"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
@@ -93,11 +94,11 @@ func TestSharedUserIDsAreGenericWordsAndTemplates(t *testing.T) {
 	for id := range strings.FieldsSeq(`user visitor customer session conversation chat thread anonymous anonym anon guest unknown default
 unauthenticated unidentified unset not_set n/a no_id nobody empty missing placeholder dummy string false your_id $sender
 {00000000-0000-0000-0000-000000000000}`) {
-		require.True(t, IsSharedUserID(id), id)
+		require.True(t, placeholder.IsUser(id), id)
 	}
 	for id := range strings.FieldsSeq(`0 id ada} {ada <ada ada> user9 user1 userz userZ useré user@ chat_user
 {00000000-0000-0000-0000-0000000000000}`) {
-		require.False(t, IsSharedUserID(id), id)
+		require.False(t, placeholder.IsUser(id), id)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/event/placeholder"
 )
 
 const segmentPath = "data.segment"
@@ -32,7 +33,7 @@ func (x *Linter) segmentHints(e *event.Event) (hints []Finding) {
 		hint("is the same as data.user, so it identifies a person; %s", useGroup)
 	case e.Segment == e.Chat && !isShortNumber(e.Segment):
 		hint("is the same as data.chat, so every chat has its own segment; %s", useGroup)
-	case classifyID(e.Segment, missingValues) != 0:
+	case placeholder.Classify(e.Segment, placeholder.MissingValues) != 0:
 		hint("is %q, which looks like a placeholder for a missing value; a chat keeps its first segment, so omit the field until "+
 			"the value is known", e.Segment)
 	case len(e.Segment) > event.MaxName:

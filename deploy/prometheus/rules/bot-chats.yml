@@ -12,9 +12,18 @@ groups:
             or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[10m])))
             - sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[10m]))) >= 20
           )
-          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[10m]))) == 0
-          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) > 0
-          unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[10m])))
+          and sum by (cluster, namespace, job, bot, channel) (
+            max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[10m]))
+            or max without (instance, pod) (increase(bot_responses_untimed_total{by="bot"}[10m]))
+          ) == 0
+          and sum by (cluster, namespace, job, bot, channel) (
+            max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))
+            or max without (instance, pod) (increase(bot_responses_untimed_total{by="bot"}[1d]))
+          ) > 0
+          unless sum by (cluster, namespace, job, bot, channel) (
+            max without (instance, pod) (increase(bot_response_seconds_count[10m]))
+            or max without (instance, pod) (increase(bot_responses_untimed_total[10m]))
+          )
           > 0.5 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[10m])))
         keep_firing_for: 10m
         labels:
@@ -39,9 +48,18 @@ groups:
             or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[45m])))
             - sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[45m]))) >= 15
           )
-          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[45m]))) == 0
-          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) > 0
-          unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[45m])))
+          and sum by (cluster, namespace, job, bot, channel) (
+            max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[45m]))
+            or max without (instance, pod) (increase(bot_responses_untimed_total{by="bot"}[45m]))
+          ) == 0
+          and sum by (cluster, namespace, job, bot, channel) (
+            max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))
+            or max without (instance, pod) (increase(bot_responses_untimed_total{by="bot"}[1d]))
+          ) > 0
+          unless sum by (cluster, namespace, job, bot, channel) (
+            max without (instance, pod) (increase(bot_response_seconds_count[45m]))
+            or max without (instance, pod) (increase(bot_responses_untimed_total[45m]))
+          )
           > 0.5 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[45m])))
         keep_firing_for: 10m
         labels:
@@ -62,9 +80,18 @@ groups:
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1d]))) >= 5
           and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) >= 1
-          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) == 0
-          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[7d]))) > 0
-          unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[1d])))
+          and sum by (cluster, namespace, job, bot, channel) (
+            max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))
+            or max without (instance, pod) (increase(bot_responses_untimed_total{by="bot"}[1d]))
+          ) == 0
+          and sum by (cluster, namespace, job, bot, channel) (
+            max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[7d]))
+            or max without (instance, pod) (increase(bot_responses_untimed_total{by="bot"}[7d]))
+          ) > 0
+          unless sum by (cluster, namespace, job, bot, channel) (
+            max without (instance, pod) (increase(bot_response_seconds_count[1d]))
+            or max without (instance, pod) (increase(bot_responses_untimed_total[1d]))
+          )
           > 0.5 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[1d])))
         keep_firing_for: 10m
         labels:

@@ -205,7 +205,10 @@ groups:
             or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="short"}[1d]))
           )
           / (
-            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[1d])))
+            sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_handover_wait_seconds_count[1d]))
+              or max without (instance, pod) (increase(bot_handover_untimed_total[1d]))
+            )
             + sum by (cluster, namespace, job, bot, channel) (
               max without (instance, pod) (increase(bot_handover_unanswered_total[1d]))
               or -1 * max without (instance, pod) (increase(bot_handover_late_total[1d]))
@@ -216,13 +219,19 @@ groups:
             or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="short"}[6h]))
           )
           / (
-            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[6h])))
+            sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_handover_wait_seconds_count[6h]))
+              or max without (instance, pod) (increase(bot_handover_untimed_total[6h]))
+            )
             + sum by (cluster, namespace, job, bot, channel) (
               max without (instance, pod) (increase(bot_handover_unanswered_total[6h]))
               or -1 * max without (instance, pod) (increase(bot_handover_late_total[6h]))
             )
           ) <= 0.5
-          and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d)) > 0
+          and sum by (cluster, namespace, job, bot, channel) (
+            last_over_time(bot_handover_wait_seconds_count[1h] offset 1d)
+            or last_over_time(bot_handover_untimed_total[1h] offset 1d)
+          ) > 0
           unless on (cluster, namespace, job, bot, channel) (
             last_over_time(avg by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="acceptances"})[6h:1m]) > 0.575
             and on (cluster, namespace, job, bot, channel) (

@@ -32,7 +32,7 @@ func BenchmarkCapacity(b *testing.B) {
 	}
 	b.Run("open chat/200000", func(b *testing.B) { // all chats have the same user, so that only chats are measured
 		measure(b, 200_000, 1000, 0, func(i int, apply func(event.Event)) {
-			e := event.Event{Chat: fmt.Sprint("chat-", i), User: "user", Device: "desktop", Browser: "Firefox"}
+			e := event.Event{Chat: fmt.Sprint("chat-", i), User: "u-1", Device: "desktop", Browser: "Firefox"}
 			apply(with(e, event.ChatStarted))
 			apply(with(e, event.MessageUser))
 			apply(with(e, event.MessageBot))
@@ -40,13 +40,13 @@ func BenchmarkCapacity(b *testing.B) {
 	})
 	b.Run("remembered response/400000", func(b *testing.B) {
 		measure(b, 400_000, 1000, 0, func(i int, apply func(event.Event)) {
-			apply(with(event.Event{Chat: "chat", User: "user", Message: fmt.Sprint("m-", i), Reviewable: true}, event.MessageBot))
+			apply(with(event.Event{Chat: "chat", User: "u-1", Message: fmt.Sprint("m-", i), Reviewable: true}, event.MessageBot))
 		})
 	})
 	for _, segment := range []string{"", "tenant-007"} { // the difference is the cost of remembering the segment
 		b.Run("closed chat/400000/segment="+segment, func(b *testing.B) {
 			measure(b, 400_000, 1000, 0, func(i int, apply func(event.Event)) {
-				e := event.Event{Chat: fmt.Sprint("chat-", i), User: "user", Segment: segment}
+				e := event.Event{Chat: fmt.Sprint("chat-", i), User: "u-1", Segment: segment}
 				apply(with(e, event.ChatStarted))
 				apply(with(e, event.ChatEnded))
 			})
@@ -62,19 +62,19 @@ func BenchmarkCapacity(b *testing.B) {
 	})
 	b.Run("conversation with the help desk/700000", func(b *testing.B) { // subtract a closed chat to get its cost
 		measure(b, 700_000, 1000, time.Hour, func(i int, apply func(event.Event)) {
-			e := event.Event{Chat: fmt.Sprint("chat-", i), User: "user", Via: event.ViaTakeover}
+			e := event.Event{Chat: fmt.Sprint("chat-", i), User: "u-1", Via: event.ViaTakeover}
 			apply(with(e, event.HandoverRequested))
 			apply(with(e, event.ChatEnded))
 		})
 	})
 	b.Run("remembered id/900000", func(b *testing.B) {
 		measure(b, 900_000, 1_000_000, 0, func(_ int, apply func(event.Event)) {
-			apply(with(event.Event{Chat: "chat", User: "user"}, event.MessageUser))
+			apply(with(event.Event{Chat: "chat", User: "u-1"}, event.MessageUser))
 		})
 	})
 	b.Run("pair of bot and channel/100", func(b *testing.B) {
 		measure(b, 100, 1000, 0, func(i int, apply func(event.Event)) {
-			apply(with(event.Event{Bot: fmt.Sprint("bot-", i), Chat: "chat", User: "user"}, event.MessageUser))
+			apply(with(event.Event{Bot: fmt.Sprint("bot-", i), Chat: "chat", User: "u-1"}, event.MessageUser))
 		})
 	})
 }

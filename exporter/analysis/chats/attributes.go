@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
@@ -43,12 +42,10 @@ func (r *Reader) addAttributes(c *Record, f *session.Fact) {
 	}
 }
 
-// userOf returns a hash of the user that an event has named or inherited. It returns 0 if there is none, or only a placeholder.
+// userOf returns a hash of the user that an event has named or inherited. It returns 0 if there is none.
 func (r *Reader) userOf(f *session.Fact) uint64 {
 	switch {
-	case f.User != "" && lint.IsSharedUserID(f.User):
-		r.placeholders[f.UserKey] = true
-	case f.Mapped && !r.placeholders[f.UserKey]:
+	case f.Mapped:
 		return f.UserKey[0]
 	case f.User != "":
 		return maphash.Comparable(r.seed, [3]string{f.Bot, f.Channel, f.User})

@@ -16,6 +16,12 @@ var countColumns = []string{
 	"failed_tool_calls", "model_calls", "failed_model_calls", "input_tokens", "output_tokens",
 }
 
+// durationColumns names the tallies of all cases and of the measured cases, for the columns that are unknown if no case has a time.
+var durationColumns = map[string]struct{ all, timed string }{
+	"answer_seconds":        {"answers", "timed_answers"},
+	"handover_wait_seconds": {"handovers_accepted", "timed_waits"},
+}
+
 const maxCurrencies = 5
 
 var missedHandovers = KPIOf("handover", "Missed handover rate")
@@ -23,9 +29,6 @@ var missedHandovers = KPIOf("handover", "Missed handover rate")
 // Rows is the table of chats. All records stay in memory until the last event, because ratings can still arrive.
 type Rows struct {
 	*Reader
-	// HasResponseTimes is set for a chat log, which may lack the response times of a bot.
-	HasResponseTimes func(bot string) bool
-
 	chats      []*Record
 	unassigned Part            // the totals of the events that belong to no chat
 	cameBack   map[uint32]bool // the session numbers of the chats that had a repeat contact
@@ -38,6 +41,9 @@ func NewRows(cfg collectors.Config) (*Rows, *collectors.Set) {
 	o := Options{Emit: r.add, Tallies: []*collectors.Tally{CostPerChat.PerChat.Numerator}}
 	for _, name := range countColumns {
 		o.Tallies = append(o.Tallies, TallyNamed(name))
+		if cases, ok := durationColumns[name]; ok {
+			o.Tallies = append(o.Tallies, TallyNamed(cases.timed))
+		}
 	}
 	reader, set := New(cfg, o)
 	r.Reader = reader
@@ -91,7 +97,13 @@ func header(numeric []numericColumn) []string {
 
 // hasUnknownWait reports whether a chat's handover seems missed, but its bot never reports human agents.
 func (r *Rows) hasUnknownWait(c *Record) bool {
-	return c.End.Unanswered && r.Lacks(c.Values[0], &missedHandovers) != nil
+	return c.End.Unanswered && r.Lacks(c.Values[0], c.Values[1], &missedHandovers) != nil
+}
+
+// isUntimed reports whether a column has the durations of a chat's replies or waits, and none of them was measured.
+func (r *Rows) isUntimed(c *Record, column string) bool {
+	cases, isDuration := durationColumns[column]
+	return isDuration && r.Counter(TallyNamed(cases.all), "").In(c) > 0 && r.Counter(TallyNamed(cases.timed), "").In(c) == 0
 }
 
 // cells returns the values of all columns for a chat.
@@ -118,10 +130,9 @@ func (r *Rows) cells(c *Record, numeric []numericColumn, zone *time.Location) []
 		names[Bot], names[Channel], chatID(c.ID), time.Unix(0, c.Start).In(zone), length, c.Initiator, end.Outcome, cameBack, c.Cause, via,
 		unanswered, end.Mix, end.Topic, names[Topic], names[Agent], names[Tool], names[Language], names[Device], names[Browser], c.Source,
 	}
-	isUntimed := r.HasResponseTimes != nil && !r.HasResponseTimes(names[Bot])
 	for _, column := range numeric {
 		switch v := column.In(c); {
-		case column.name == "csat" && v == 0, column.name == "answer_seconds" && v == 0 && isUntimed:
+		case column.name == "csat" && v == 0, v == 0 && r.isUntimed(c, column.name):
 			cells = append(cells, "")
 		case column.Billionths:
 			cells = append(cells, decimal(v))

@@ -11,20 +11,20 @@ import (
 
 var requiredSignals = collectors.RequiredSignals(collectors.Catalog())
 
-// noteSignals adds the bot of an event to the senders of the signals that the event supplies.
+// noteSignals adds the bot and channel of an event to the senders of the signals that the event supplies.
 func (r *Reader) noteSignals(f *session.Fact) {
 	for _, s := range requiredSignals {
 		for _, t := range s.Tallies {
-			if t.OfEvent(f) > 0 && !r.Senders[s][f.Bot] {
-				r.Senders[s][strings.Clone(f.Bot)] = true
+			if t.OfEvent(f) > 0 && !r.Senders[s][s.SenderOf(f.Bot, f.Channel)] {
+				r.Senders[s][s.SenderOf(strings.Clone(f.Bot), strings.Clone(f.Channel))] = true
 			}
 		}
 	}
 }
 
-// Lacks returns a signal that a measure requires and that the bot with the given ID has never sent, or nil.
-func (r *Reader) Lacks(bot uint32, m *Measure) *collectors.Signal {
-	return r.Senders.Lacks(r.Values[bot].Name, m.Requires)
+// Lacks returns a signal that a measure requires and that the bot and channel with the given IDs lack, or nil.
+func (r *Reader) Lacks(bot, channel uint32, m *Measure) *collectors.Signal {
+	return r.Senders.Lacks(r.Values[bot].Name, r.Values[channel].Name, m.Requires)
 }
 
 // ExplainUnknownOutcomes returns the reason if the input is a chat log in which no chat can fail, and "" otherwise.

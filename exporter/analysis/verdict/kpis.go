@@ -102,9 +102,8 @@ func relative(share, floor float64) func(float64) float64 {
 func (c *Collector) quotient(m chats.Measure) func(*sample) (float64, float64) {
 	numerator, denominator := c.Counters(m)
 	eventsPerChat := numerator.OfEvent != nil && denominator.OfEvent == nil
-	required := m.RequiredPerBot()
 	return func(s *sample) (float64, float64) {
-		if required != nil && c.Senders.Lacks(s.bot(), required) != nil {
+		if c.isUnknown(s, &m) {
 			return 0, 0
 		}
 		amount := s.amount(numerator)
@@ -116,6 +115,21 @@ func (c *Collector) quotient(m chats.Measure) func(*sample) (float64, float64) {
 		}
 		return amount, s.amount(denominator)
 	}
+}
+
+// isUnknown reports whether a sample lacks a signal that the measure requires. A channel without failures stays in a failure rate if its
+// bot reports them on another channel. Otherwise, a release that fails on a new channel would have no baseline.
+func (c *Collector) isUnknown(s *sample, m *chats.Measure) bool {
+	lacked := c.Senders.Lacks(s.bot(), s.value(chats.Channel), m.RequiredPerBot())
+	if lacked == nil || m.LowIsBad {
+		return lacked != nil
+	}
+	for sender := range c.Senders[lacked] {
+		if sender.Bot == s.bot() {
+			return false
+		}
+	}
+	return true
 }
 
 // rate returns a KPI that has an upper and a lower bound.

@@ -30,22 +30,7 @@ func hideDictatedKPIs(in *input.Events, r *Result) error {
 			markNotMeasured(&r.Bots[i].Comparison, kpi)
 		}
 	}
-	if in.IsChatLog() {
-		hideResponseTimes(&r.Comparison)
-		for i := range r.Bots {
-			hideResponseTimes(&r.Bots[i].Comparison)
-		}
-	}
 	return nil
-}
-
-// hideResponseTimes lists the response times as not measured if they are all 0, as they are if a chat log does not record them.
-func hideResponseTimes(c *Comparison) {
-	isUntimed := func(k Change) bool { return k.Name == collectors.TimeToAnswer.Name && k.Old == 0 && k.New == 0 }
-	if slices.ContainsFunc(c.KPIs, isUntimed) {
-		markNotMeasured(c, collectors.TimeToAnswer.Name)
-		markNotMeasured(c, "Slow reply rate")
-	}
 }
 
 // markNotMeasured moves a KPI to c.NotMeasured, unless it is clearly better or worse. It copies the slices, because

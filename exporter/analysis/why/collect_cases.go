@@ -35,6 +35,7 @@ type origin struct {
 	User uint64 // see chats.Record
 
 	bot     uint32
+	channel uint32
 	segment uint32
 	sources [2]uint32 // see sources.observe
 
@@ -139,7 +140,7 @@ func (q *Question) readerOptions() chats.Options {
 func (c *Cases) add(record *chats.Record, until time.Time) {
 	q := c.question
 	from := &origin{
-		ID: record.ID, User: record.User, bot: record.Values[0], segment: record.SegmentOfEvents,
+		ID: record.ID, User: record.User, bot: record.Values[0], channel: record.Values[1], segment: record.SegmentOfEvents,
 		sources: c.sources.observe(c.Reader, record), route: c.routeOf(record), hasRequest: record.RequestedAt != 0,
 		lacksChat: q.ratings && !record.IsChat(),
 	}

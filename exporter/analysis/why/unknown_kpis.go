@@ -52,14 +52,14 @@ func unknownKPIError(log *report.ChatLog, s *collectors.Signal) error {
 	return fmt.Errorf("this KPI is unknown, because %s", strings.TrimSuffix(log.Explain(s), "."))
 }
 
-// dropUnknownBots removes the cases of the bots that lack a signal that the KPI requires. If no case would remain, it sets c.lacked.
+// dropUnknownBots removes the cases of the channels that lack a signal that the KPI requires. If no case would remain, it sets c.lacked.
 func (c *Cases) dropUnknownBots() {
 	m := &c.question.measure
-	isKnown := func(in judgedCase) bool { return c.Lacks(in.bot, m) == nil }
+	isKnown := func(in judgedCase) bool { return c.Lacks(in.bot, in.channel, m) == nil }
 	// A bot without fallbacks or handovers adds no failures, and the comparison with it shows that another bot is the cause.
 	addsNoFailures := c.question.needs != ""
 	if len(c.judged) > 0 && !slices.ContainsFunc(c.judged, isKnown) {
-		c.lacked = c.Lacks(c.judged[0].bot, m)
+		c.lacked = c.Lacks(c.judged[0].bot, c.judged[0].channel, m)
 	} else if !addsNoFailures {
 		c.judged = slices.DeleteFunc(c.judged, func(in judgedCase) bool { return !isKnown(in) })
 	}

@@ -280,6 +280,7 @@ func (a *assembler) applyDelays() {
 			a.log.timings.add(m, time.Duration(m.at-earliest), a.pairs)
 			question = nil
 		case m.role == roleOperator:
+			a.log.timings.addAgent(m, time.Duration(m.at-earliest))
 			question = nil
 		}
 		earliest = m.at

@@ -11,6 +11,8 @@ type timings struct {
 	answers int
 	timed   int // answers with a response time, or with a later time than the previous message
 	precise int // answers without a response time that follow the previous message by other than whole minutes
+
+	hasAgentTimes bool // a message of a human agent has a later time than the previous message
 }
 
 // known reports whether the table records the response times. Otherwise, the only delays would be the pauses of users who asked again.
@@ -35,6 +37,13 @@ func (b timingsByBot) add(answer *entry, gap time.Duration, pairs bool) {
 		}
 	}
 	b[answer.bot] = t
+}
+
+// addAgent notes a human agent's message that follows the previous message after the given gap.
+func (b timingsByBot) addAgent(message *entry, gap time.Duration) {
+	t := b[message.bot]
+	t.hasAgentTimes = t.hasAgentTimes || gap > 0 || message.is(hasDelay)
+	b[message.bot] = t
 }
 
 // HasResponseTimes reports whether the table records the response times of a bot.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+	"github.com/bot-exporter/bot-exporter/collectors/event/placeholder"
 )
 
 const (
@@ -122,7 +123,7 @@ func (d *Detector) Observe(e *event.Event, stored int64) (found Problems) {
 	if i < 0 {
 		return 0
 	}
-	isAnonymous := e.Mapped && e.LacksUser()
+	isAnonymous := e.LacksUser() || placeholder.IsUser(e.User)
 	if sender == event.SenderUser && !isAnonymous {
 		user := e.UserKey[0] // An inherited user has no text.
 		if user == 0 {

@@ -103,7 +103,7 @@ func TestMistakesOfAMappingAreReportedWithoutItsValues(t *testing.T) {
 		(range(30) | {chat: "c\(.)"} + (
 			{type: "chat.started", bot: "shop", channel: "sms", user: "u\(.)"}, {type: "message.user"},
 			{type: "message.bot", bot: "shop", channel: "web"})),
-		{type: "chat.started", chat: "c1", bot: "bank", channel: "web", user: "guest"},
+		{type: "chat.started", chat: "c1", bot: "bank", channel: "web", user: "0"},
 		{type: "chat.ended", chat: "c1"},
 		{type: "message.bot", chat: .text},
 		(range(20) | {type: "message.operator", chat: "secret \(.)"}),

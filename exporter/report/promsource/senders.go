@@ -1,6 +1,7 @@
 package promsource
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -17,24 +18,51 @@ func (p *Source) senders(ctx context.Context, periods ...timetext.TimeRange) (co
 	periods = slices.DeleteFunc(periods, func(period timetext.TimeRange) bool { return period.Length() <= 0 })
 	senders := collectors.Senders{}
 	for _, signal := range report.TrackedSignals() {
-		senders[signal] = map[string]bool{}
+		senders[signal] = map[collectors.Sender]bool{}
 		for _, period := range periods {
 			series, err := p.queryInstant(ctx, func() (string, error) { return p.Writer.BotsWith(signal.Evidence, period.Length()) }, period.To)
 			if err != nil {
 				return nil, err
 			}
 			for _, s := range series {
-				senders[signal][labelValue(s.Metric, metric.Bot)] = true
+				senders[signal][signal.SenderOf(labelValue(s.Metric, metric.Bot), labelValue(s.Metric, metric.Channel))] = true
 			}
 		}
 	}
 	return senders, nil
 }
 
-// onlySenders returns a copy of k that counts only the bots that belong in its totals.
-func onlySenders(k collectors.KPI, senders collectors.Senders) collectors.KPI {
-	for _, s := range k.RequiredPerBot() {
-		k = k.Where(metric.Bot, slices.Sorted(maps.Keys(senders[s]))...)
+// onlySenders returns a copy of k that counts only the bots and channels that belong in its totals.
+func onlySenders(k collectors.KPI, result *report.Result) collectors.KPI {
+	pairs := map[collectors.Sender]bool{}
+	for _, p := range result.Pairs {
+		pairs[collectors.Sender(p)] = true
 	}
+	for _, senders := range result.Senders { // A channel may have had events only in the previous period.
+		maps.Copy(pairs, senders)
+	}
+	for _, s := range k.RequiredPerBot() {
+		if s.OnlyAfter == nil {
+			k = k.Where(metric.Bot, botsOf(result.Senders[s])...)
+		}
+	}
+	perChannel := slices.DeleteFunc(slices.Clone(k.RequiredPerBot()), func(s *collectors.Signal) bool { return s.CoversBot })
+	for p := range pairs {
+		if p.Channel != "" && result.Senders.Lacks(p.Bot, p.Channel, perChannel) != nil {
+			k.Excluded = append(k.Excluded, p)
+		}
+	}
+	slices.SortFunc(k.Excluded, func(a, b collectors.Sender) int {
+		return cmp.Or(cmp.Compare(a.Bot, b.Bot), cmp.Compare(a.Channel, b.Channel))
+	})
 	return k
+}
+
+// botsOf returns the sorted names of the senders' bots.
+func botsOf(senders map[collectors.Sender]bool) (bots []string) {
+	for sender := range senders {
+		bots = append(bots, sender.Bot)
+	}
+	slices.Sort(bots)
+	return slices.Compact(bots)
 }

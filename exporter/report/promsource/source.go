@@ -157,7 +157,7 @@ func (p *Source) queryAll(ctx context.Context, plan mergePlan, q *report.Query, 
 	}
 	for i := range q.KPIs {
 		wanted := len(q.SpansOf(&q.KPIs[i]))
-		late, err := p.queryBacklog(ctx, p.writer(plan, nil), onlySenders(q.KPIs[i], result.Senders), q.Labels(&q.KPIs[i]), spans)
+		late, err := p.queryBacklog(ctx, p.writer(plan, nil), onlySenders(q.KPIs[i], result), q.Labels(&q.KPIs[i]), spans)
 		if err != nil {
 			return err
 		}
@@ -215,7 +215,7 @@ func (p *Source) alerts(ctx context.Context, s timetext.TimeRange, result *repor
 func (p *Source) queryKPI(ctx context.Context, q *report.Query, kpi int, r spanRun, late *backlog, result *report.Result) error {
 	k := &q.KPIs[kpi]
 	by := q.Labels(k)
-	text, err := r.writer.Report(onlySenders(withoutLateAcceptances(*k), result.Senders), r.Length(), q.UserWindow, by...)
+	text, err := r.writer.Report(onlySenders(withoutLateAcceptances(*k), result), r.Length(), q.UserWindow, by...)
 	if err != nil {
 		return err
 	}

@@ -95,15 +95,15 @@ func knownCells(result *report.Result) map[cell]float64 {
 // record stores the values of a Result, so that the fake returns them for the corresponding
 // Prometheus queries.
 func (s *fakePrometheus) record(q *report.Query, a *report.Result) {
-	for signal, bots := range a.Senders {
+	for signal, senders := range a.Senders {
 		query, _ := fakeWriter("").BotsWith(signal.Evidence, q.Period.Length())
 		id := sampleKey(query, q.Period.To) // The previous period has no answer, as if the bots had just started.
-		for bot := range bots {
-			s.numbers[id] = append(s.numbers[id], sample(1, "bot", bot))
+		for sender := range senders {
+			s.numbers[id] = append(s.numbers[id], sample(1, "bot", sender.Bot, "channel", sender.Channel))
 		}
 	}
 	for c, v := range knownCells(a) {
-		k, span := onlySenders(withoutLateAcceptances(q.KPIs[c.kpi]), a.Senders), q.Spans[c.span]
+		k, span := onlySenders(withoutLateAcceptances(q.KPIs[c.kpi]), a), q.Spans[c.span]
 		query, _ := fakeWriter("").Report(k, span.Length(), q.UserWindow, q.Labels(&k)...)
 		end := span.To
 		if k.AtEnd() {

@@ -128,7 +128,7 @@ func (f *model) answer(c *chat, ev timedEvent, sender string) {
 	case sender == "bot" && c.isStale(ev):
 		c.operatorInChat = false
 	default:
-		f.respond(c, sender, c.unanswered[0], ev.at)
+		f.respond(c, ev, sender, c.unanswered[0], ev.at)
 	}
 	c.unanswered = nil
 }
@@ -146,8 +146,12 @@ func (c *chat) isStale(ev timedEvent) bool {
 
 // respond records a response time. An answer from the bot implies that the human agent has left the
 // chat.
-func (f *model) respond(c *chat, sender string, from, to time.Time) {
-	f.series.observe("bot_response_seconds", f.currentPair(c).labels(labels{"sender": sender}), secondsBetween(from, to))
+func (f *model) respond(c *chat, ev timedEvent, sender string, from, to time.Time) {
+	if ev.measures(from, to) {
+		f.series.observe("bot_response_seconds", f.currentPair(c).labels(labels{"sender": sender}), secondsBetween(from, to))
+	} else {
+		f.series.add("bot_responses_untimed_total", f.currentPair(c).labels(labels{"by": sender}), 1)
+	}
 	if sender == "bot" {
 		c.operatorInChat = false
 	}
@@ -196,7 +200,7 @@ func (f *model) applyUserMessage(c *chat, ev timedEvent) {
 	c.unanswered = []time.Time{ev.at}
 	c.lastQuestion = ev.at
 	if isOvertaken {
-		f.respond(c, "bot", ev.at, c.lastAnswer.at)
+		f.respond(c, ev, "bot", ev.at, c.lastAnswer.at)
 		c.unanswered = nil
 		c.lastAnswer.used = true
 		c.reply = reply{messages: []*message{c.lastAnswer.message}}

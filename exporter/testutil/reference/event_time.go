@@ -53,4 +53,9 @@ func resolveTime(e event.Event, stored time.Time, opt Options) timedEvent {
 	return ev
 }
 
+// measures reports whether the time between two events is a measurement, if ev is the later of them to arrive.
+func (ev *timedEvent) measures(from, to time.Time) bool {
+	return to.After(from) || ev.HasTime && ev.clamped == ""
+}
+
 func (ev *timedEvent) is(kinds ...string) bool { return slices.Contains(kinds, ev.kind) }

@@ -132,7 +132,7 @@ func (f *model) requestTakeover(c *chat, ev timedEvent) {
 	c.steppedIn = nil
 	c.operatorInChat = true
 	if !events[0].at.Before(ev.at) {
-		f.takeOver(c, ev.at, events[0].at)
+		f.takeOver(c, ev, ev.at, events[0].at)
 	}
 	firstMessage := slices.IndexFunc(events, func(o operatorEvent) bool { return o.message })
 	switch {
@@ -140,7 +140,7 @@ func (f *model) requestTakeover(c *chat, ev timedEvent) {
 	case events[firstMessage].at.Before(ev.at): // the user has not waited for a response
 		c.operatorReplied = true
 	default:
-		f.replied(c, events[firstMessage].at)
+		f.replied(c, ev, events[firstMessage].at)
 	}
 }
 
@@ -168,26 +168,33 @@ func (f *model) accept(c *chat, ev timedEvent) {
 	c.clickedSinceOperator = c.clickedSinceOperator && !c.started
 	if c.waits {
 		c.waits = false
-		f.takeOver(c, c.waitingSince, ev.at)
+		f.takeOver(c, ev, c.waitingSince, ev.at)
 	} else {
 		c.steppedIn = append(c.steppedIn, o)
 	}
 	f.acceptMissedRequest(c, ev)
 	if o.message && c.askedForTakeover {
-		f.replied(c, ev.at)
+		f.replied(c, ev, ev.at)
 	}
 }
 
 // takeOver records the wait time and marks the human agent as present.
-func (f *model) takeOver(c *chat, from, to time.Time) {
-	f.series.observe("bot_handover_wait_seconds", f.currentPair(c).labels(nil), secondsBetween(from, to))
+func (f *model) takeOver(c *chat, ev timedEvent, from, to time.Time) {
+	switch {
+	case ev.measures(from, to):
+		f.series.observe("bot_handover_wait_seconds", f.currentPair(c).labels(nil), secondsBetween(from, to))
+	case ev.is("message.operator"):
+		f.series.add("bot_handover_untimed_total", f.currentPair(c).labels(labels{"by": "message"}), 1)
+	default:
+		f.series.add("bot_handover_untimed_total", f.currentPair(c).labels(labels{"by": "acceptance"}), 1)
+	}
 	c.operatorInChat = true
 }
 
 // replied records how long the user waited for the first message from a human agent, once per chat.
-func (f *model) replied(c *chat, at time.Time) {
-	if !c.operatorReplied {
-		c.operatorReplied = true
+func (f *model) replied(c *chat, ev timedEvent, at time.Time) {
+	if !c.operatorReplied && ev.measures(c.firstTakeover, at) {
 		f.series.observe("bot_handover_first_response_seconds", f.currentPair(c).labels(nil), secondsBetween(c.firstTakeover, at))
 	}
+	c.operatorReplied = true
 }

@@ -65,9 +65,6 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		if err != nil {
 			return 1, err
 		}
-		if in.IsChatLog() {
-			rows.HasResponseTimes = in.File.Log.HasResponseTimes
-		}
 		in.CloseLastChats(set)
 		known := in.KnownSenders()
 		rows.Senders.Add(known)

@@ -161,7 +161,7 @@ func TestIntegrationMistakesAreDetected(t *testing.T) {
 			return []event.Event{{Kind: event.ChatStarted, User: user(i)}, {Kind: event.ElementClicked, Element: event.Link, Chat: "other" + user(i), User: user(i)}}
 		},
 		"all 9 chats have the same user": func(int) []event.Event {
-			return []event.Event{{Kind: event.MessageUser, User: "user"}, {Kind: event.MessageBot}}
+			return []event.Event{{Kind: event.MessageUser, User: "u-1"}, {Kind: event.MessageBot}}
 		},
 		"18 of 36 messages reuse an earlier message ID": func(i int) []event.Event {
 			question, answer := event.Event{Kind: event.MessageUser, User: user(i), Message: "q"}, event.Event{Kind: event.MessageBot, Message: "a"}

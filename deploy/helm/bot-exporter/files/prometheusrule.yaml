@@ -212,7 +212,10 @@ spec:
               or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="short"}[1d]))
             )
             / (
-              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[1d])))
+              sum by (cluster, namespace, job, bot, channel) (
+                max without (instance, pod) (increase(bot_handover_wait_seconds_count[1d]))
+                or max without (instance, pod) (increase(bot_handover_untimed_total[1d]))
+              )
               + sum by (cluster, namespace, job, bot, channel) (
                 max without (instance, pod) (increase(bot_handover_unanswered_total[1d]))
                 or -1 * max without (instance, pod) (increase(bot_handover_late_total[1d]))
@@ -223,13 +226,19 @@ spec:
               or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="short"}[6h]))
             )
             / (
-              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[6h])))
+              sum by (cluster, namespace, job, bot, channel) (
+                max without (instance, pod) (increase(bot_handover_wait_seconds_count[6h]))
+                or max without (instance, pod) (increase(bot_handover_untimed_total[6h]))
+              )
               + sum by (cluster, namespace, job, bot, channel) (
                 max without (instance, pod) (increase(bot_handover_unanswered_total[6h]))
                 or -1 * max without (instance, pod) (increase(bot_handover_late_total[6h]))
               )
             ) <= 0.5
-            and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d)) > 0
+            and sum by (cluster, namespace, job, bot, channel) (
+              last_over_time(bot_handover_wait_seconds_count[1h] offset 1d)
+              or last_over_time(bot_handover_untimed_total[1h] offset 1d)
+            ) > 0
             unless on (cluster, namespace, job, bot, channel) (
               last_over_time(avg by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="acceptances"})[6h:1m]) > 0.575
               and on (cluster, namespace, job, bot, channel) (
@@ -292,9 +301,18 @@ spec:
               or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[10m])))
               - sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[10m]))) >= 20
             )
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[10m]))) == 0
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) > 0
-            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[10m])))
+            and sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[10m]))
+              or max without (instance, pod) (increase(bot_responses_untimed_total{by="bot"}[10m]))
+            ) == 0
+            and sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))
+              or max without (instance, pod) (increase(bot_responses_untimed_total{by="bot"}[1d]))
+            ) > 0
+            unless sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_response_seconds_count[10m]))
+              or max without (instance, pod) (increase(bot_responses_untimed_total[10m]))
+            )
             > 0.5 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[10m])))
           keep_firing_for: 10m
           labels:
@@ -319,9 +337,18 @@ spec:
               or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[45m])))
               - sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[45m]))) >= 15
             )
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[45m]))) == 0
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) > 0
-            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[45m])))
+            and sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[45m]))
+              or max without (instance, pod) (increase(bot_responses_untimed_total{by="bot"}[45m]))
+            ) == 0
+            and sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))
+              or max without (instance, pod) (increase(bot_responses_untimed_total{by="bot"}[1d]))
+            ) > 0
+            unless sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_response_seconds_count[45m]))
+              or max without (instance, pod) (increase(bot_responses_untimed_total[45m]))
+            )
             > 0.5 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[45m])))
           keep_firing_for: 10m
           labels:
@@ -342,9 +369,18 @@ spec:
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1d]))) >= 5
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) >= 1
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))) == 0
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[7d]))) > 0
-            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_response_seconds_count[1d])))
+            and sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[1d]))
+              or max without (instance, pod) (increase(bot_responses_untimed_total{by="bot"}[1d]))
+            ) == 0
+            and sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_response_seconds_count{sender="bot"}[7d]))
+              or max without (instance, pod) (increase(bot_responses_untimed_total{by="bot"}[7d]))
+            ) > 0
+            unless sum by (cluster, namespace, job, bot, channel) (
+              max without (instance, pod) (increase(bot_response_seconds_count[1d]))
+              or max without (instance, pod) (increase(bot_responses_untimed_total[1d]))
+            )
             > 0.5 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_questions_total[1d])))
           keep_firing_for: 10m
           labels:
@@ -1800,6 +1836,8 @@ spec:
       rules:
         - record: instance:bot_response_seconds_count:new
           expr: min_over_time(bot_response_seconds_count[10m]) unless bot_response_seconds_count offset 10m
+        - record: instance:bot_responses_untimed_total:new
+          expr: min_over_time(bot_responses_untimed_total[10m]) unless bot_responses_untimed_total offset 10m
         - record: instance:bot_questions_total:new
           expr: min_over_time(bot_questions_total[10m]) unless bot_questions_total offset 10m
         - record: instance:bot_fallbacks_total:new
@@ -1834,10 +1872,15 @@ spec:
           expr: min_over_time(bot_handover_wait_seconds_sum[10m]) unless bot_handover_wait_seconds_sum offset 10m
         - record: instance:bot_handover_wait_seconds_count:new
           expr: min_over_time(bot_handover_wait_seconds_count[10m]) unless bot_handover_wait_seconds_count offset 10m
+        - record: instance:bot_handover_untimed_total:new
+          expr: min_over_time(bot_handover_untimed_total[10m]) unless bot_handover_untimed_total offset 10m
         - record: instance:bot_handover_first_response_seconds_bucket:new
           expr: |-
             min_over_time(bot_handover_first_response_seconds_bucket[10m])
             unless bot_handover_first_response_seconds_bucket offset 10m
+    - name: bot-totals.rules.slow.3
+      interval: 2m
+      rules:
         - record: instance:bot_handover_first_response_seconds_sum:new
           expr: |-
             min_over_time(bot_handover_first_response_seconds_sum[10m])
@@ -1846,15 +1889,14 @@ spec:
           expr: |-
             min_over_time(bot_handover_first_response_seconds_count[10m])
             unless bot_handover_first_response_seconds_count offset 10m
-    - name: bot-totals.rules.slow.3
-      interval: 2m
-      rules:
         - record: instance:bot_handover_unanswered_total:new
           expr: min_over_time(bot_handover_unanswered_total[10m]) unless bot_handover_unanswered_total offset 10m
         - record: instance:bot_handover_late_total:new
           expr: min_over_time(bot_handover_late_total[10m]) unless bot_handover_late_total offset 10m
         - record: instance:bot_user_returns_total:new
           expr: min_over_time(bot_user_returns_total[10m]) unless bot_user_returns_total offset 10m
+        - record: instance:bot_user_ids_total:new
+          expr: min_over_time(bot_user_ids_total[10m]) unless bot_user_ids_total offset 10m
         - record: instance:bot_reviewable_responses_total:new
           expr: min_over_time(bot_reviewable_responses_total[10m]) unless bot_reviewable_responses_total offset 10m
         - record: instance:bot_feedback_total:new
@@ -1883,15 +1925,15 @@ spec:
           expr: min_over_time(bot_agent_outcomes_total[10m]) unless bot_agent_outcomes_total offset 10m
         - record: instance:bot_agent_feedback_total:new
           expr: min_over_time(bot_agent_feedback_total[10m]) unless bot_agent_feedback_total offset 10m
+    - name: bot-totals.rules.slow.4
+      interval: 2m
+      rules:
         - record: instance:bot_custom_events_total:new
           expr: min_over_time(bot_custom_events_total[10m]) unless bot_custom_events_total offset 10m
         - record: instance:bot_llm_calls_total:new
           expr: min_over_time(bot_llm_calls_total[10m]) unless bot_llm_calls_total offset 10m
         - record: instance:bot_llm_input_tokens_total:new
           expr: min_over_time(bot_llm_input_tokens_total[10m]) unless bot_llm_input_tokens_total offset 10m
-    - name: bot-totals.rules.slow.4
-      interval: 2m
-      rules:
         - record: instance:bot_llm_output_tokens_total:new
           expr: min_over_time(bot_llm_output_tokens_total[10m]) unless bot_llm_output_tokens_total offset 10m
         - record: instance:bot_llm_cache_read_tokens_total:new
@@ -1932,15 +1974,15 @@ spec:
           expr: min_over_time(bot_tool_duration_seconds_count[10m]) unless bot_tool_duration_seconds_count offset 10m
         - record: instance:bot_guardrail_checks_total:new
           expr: min_over_time(bot_guardrail_checks_total[10m]) unless bot_guardrail_checks_total offset 10m
+    - name: bot-totals.rules.slow.5
+      interval: 2m
+      rules:
         - record: instance:bot_evaluations_total:new
           expr: min_over_time(bot_evaluations_total[10m]) unless bot_evaluations_total offset 10m
         - record: instance:bot_evaluation_score_bucket:new
           expr: min_over_time(bot_evaluation_score_bucket[10m]) unless bot_evaluation_score_bucket offset 10m
         - record: instance:bot_evaluation_score_sum:new
           expr: min_over_time(bot_evaluation_score_sum[10m]) unless bot_evaluation_score_sum offset 10m
-    - name: bot-totals.rules.slow.5
-      interval: 2m
-      rules:
         - record: instance:bot_evaluation_score_count:new
           expr: min_over_time(bot_evaluation_score_count[10m]) unless bot_evaluation_score_count offset 10m
         - record: instance:bot_events_total:new
@@ -2015,7 +2057,10 @@ spec:
         # Handover requests that were either accepted or missed.
         - record: job_bot_channel:bot_handover_requests_takeover:increase1h
           expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[1h])))
+            sum by (job, bot, channel) (
+              max without (instance, pod) (increase(bot_handover_wait_seconds_count[1h]))
+              or max without (instance, pod) (increase(bot_handover_untimed_total[1h]))
+            )
             + sum by (job, bot, channel) (
               max without (instance, pod) (increase(bot_handover_unanswered_total[1h]))
               or -1 * max without (instance, pod) (increase(bot_handover_late_total[1h]))
@@ -2031,7 +2076,10 @@ spec:
             )
         - record: job_bot_channel:bot_handover_requests_takeover:increase6h
           expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[6h])))
+            sum by (job, bot, channel) (
+              max without (instance, pod) (increase(bot_handover_wait_seconds_count[6h]))
+              or max without (instance, pod) (increase(bot_handover_untimed_total[6h]))
+            )
             + sum by (job, bot, channel) (
               max without (instance, pod) (increase(bot_handover_unanswered_total[6h]))
               or -1 * max without (instance, pod) (increase(bot_handover_late_total[6h]))
@@ -2106,7 +2154,10 @@ spec:
             )
         - record: job_bot_channel:bot_handover_requests_takeover:increase1d
           expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[1d])))
+            sum by (job, bot, channel) (
+              max without (instance, pod) (increase(bot_handover_wait_seconds_count[1d]))
+              or max without (instance, pod) (increase(bot_handover_untimed_total[1d]))
+            )
             + sum by (job, bot, channel) (
               max without (instance, pod) (increase(bot_handover_unanswered_total[1d]))
               or -1 * max without (instance, pod) (increase(bot_handover_late_total[1d]))

@@ -1,0 +1,131 @@
+package report
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
+)
+
+// onChannel is like exchange for the bot "shop" on a channel. It returns the new events.
+func (l *chatLog) onChannel(at time.Time, channel, user string, more ...event.Event) []event.Event {
+	start := len(*l)
+	l.exchange(at, "shop", user, append(slices.Clone(more), event.Event{Kind: event.ChatEnded})...)
+	added := (*l)[start:]
+	for i := range added {
+		added[i].Channel = channel
+	}
+	return added
+}
+
+// inEverySource calls check with the reports on the log's first day, in total and by channel.
+func (l *chatLog) inEverySource(t *testing.T, check func(t *testing.T, total, byChannel *Report)) {
+	*l = append(*l, event.Event{Time: logStart.Add(8 * time.Hour).UnixNano()}, event.Event{Time: logStart.AddDate(0, 0, 1).UnixNano()})
+	var stream Events
+	l.report(t, func(e *Events, _ *Options) { stream = Events{Config: e.Config, Run: e.Run} })
+	file := stream
+	file.FromFile = true
+	for name, source := range map[string]Source{"stream": &stream, "file": &file, "history": historyOf(t, &stream)} {
+		t.Run(name, func(t *testing.T) {
+			day := Options{Period: daysOfLog(0, 0)}
+			total := mustMake(t, source, day.Charted())
+			day.By = []string{"channel"}
+			check(t, total, mustMake(t, source, day))
+		})
+	}
+}
+
+var (
+	surveyOffer    = event.Event{Kind: event.CSATOffered}
+	surveyVote     = event.Event{Kind: event.CSATSubmitted, Score: 5, Scale: 5}
+	deskAcceptance = event.Event{Kind: event.HandoverAccepted}
+)
+
+func TestKPIsLeaveOutTheChannelsThatNeverSendTheirEvents(t *testing.T) {
+	var l chatLog
+	l.onChannel(logStart, "web", "a", surveyOffer, surveyVote)
+	l.onChannel(logStart, "web", "b", surveyOffer)
+	l.onChannel(logStart, "web", "c", event.Event{Kind: event.MessageBot, Fallback: true})
+	l.onChannel(logStart, "app", "d", surveyVote)
+	l.onChannel(logStart, "app", "e", surveyVote)
+	l.inEverySource(t, func(t *testing.T, total, byChannel *Report) {
+		requireValues(t, total, map[string]string{"Survey response rate": "0.5", "Total number of votes": "3", "Fallback rate": "0.25"})
+		requireValues(t, byChannel, map[string]string{"Survey response rate|app": "", "Fallback rate|app": ""})
+		require.Contains(t, render(t, total.HTML), "Excludes shop on app, for which the input has no CSAT survey offers")
+	})
+}
+
+func TestChannelOnWhichNobodyRespondsIsATotalFailure(t *testing.T) {
+	var l chatLog
+	l.onChannel(logStart, "web", "a", takeoverRequest, deskAcceptance, surveyOffer, surveyVote)
+	l.onChannel(logStart, "app", "b", takeoverRequest, surveyOffer)
+	l.inEverySource(t, func(t *testing.T, total, byChannel *Report) {
+		requireValues(t, total, map[string]string{"Missed handover rate": "0.5", "Service level": "0.5", "Survey response rate": "0.5"})
+		requireValues(t, byChannel, map[string]string{"Missed handover rate|app": "1", "Service level|app": "0", "Survey response rate|app": "0"})
+	})
+}
+
+func TestDurationsWithoutTimesAreLeftOut(t *testing.T) {
+	var l chatLog
+	for _, events := range [][]event.Event{{takeoverRequest, deskAcceptance}, {takeoverRequest, deskAcceptance}, {takeoverRequest}} {
+		added := l.onChannel(logStart, "app", "a", events...)
+		for i := range added {
+			added[i].HasTime = false
+		}
+	}
+	added := l.onChannel(logStart, "web", "b", takeoverRequest, deskAcceptance)
+	for i, after := range []time.Duration{0, 2 * time.Second, time.Minute, 11 * time.Minute, 12 * time.Minute} {
+		added[i].Time += int64(after)
+	}
+	l.inEverySource(t, func(t *testing.T, total, byChannel *Report) {
+		requireValues(t, total, map[string]string{
+			"Average bot response time": "2", "Average handover wait time": "600", "Service level": "0", "Missed handover rate": "0.25",
+		})
+		requireValues(t, byChannel, map[string]string{"Service level|app": "", "Missed handover rate|app": "0.333333"})
+	})
+}
+
+func TestReturningRateNeedsUserIDs(t *testing.T) {
+	var l chatLog
+	// visit adds a chat. The word CHAT in the user ID stands for the chat's ID.
+	visit := func(after time.Duration, channel, chat, user string) {
+		added := l.onChannel(logStart.Add(after), channel, strings.ReplaceAll(user, "CHAT", chat))
+		for i := range added {
+			added[i].Chat = chat
+		}
+	}
+	visit(0, "named", "c1", "ada")
+	visit(0, "chat-ids", "c1", "CHAT")
+	visit(0, "lasting-ids", "c1", "CHAT")
+	visit(0, "resumed", "c1", "guest")
+	visit(0, "sms", "c1", "guest")
+	visit(0, "placeholders", "c1", "guest")
+	visit(2*time.Hour, "placeholders", "c2", "guest")
+	visit(2*time.Hour, "lasting-ids", "c1", "CHAT")
+	visit(2*time.Hour, "resumed", "c1", "guest")
+	visit(2*time.Hour, "sms", "c1", "guest")
+	l.inEverySource(t, func(t *testing.T, total, byChannel *Report) {
+		const rate = "Returning rate"
+		requireValues(t, byChannel, map[string]string{
+			rate + "|named": "0", rate + "|lasting-ids": "1", rate + "|sms": "1",
+			rate + "|chat-ids": "", rate + "|resumed": "", rate + "|placeholders": "",
+			"Unique users|placeholders": "2",
+		})
+		requireValues(t, total, map[string]string{rate: "0.666667"})
+	})
+}
+
+func TestDayOfAnEarlierReleaseKeepsItsReturningRate(t *testing.T) {
+	h := historyOf(t, helpDesks(t))
+	data, err := os.ReadFile(filepath.Join("testdata", h.Files[0].Name()))
+	require.NoError(t, err)
+	h.Files = []history.File{history.InMemory(h.Files[0].Label, data)}
+	requireValues(t, mustMake(t, h, Options{Period: daysOfLog(0, 0)}), map[string]string{"Returning rate": "0"})
+}
