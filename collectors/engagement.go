@@ -37,6 +37,7 @@ func (id userID) String() string { return [...]string{"", "present", "missing", 
 func userIDOf(f *session.Fact, messengers []string) userID {
 	isChannel := func(name string) bool { return strings.EqualFold(name, f.Channel) }
 	switch {
+	case !f.Seen:
 	case f.HasOwnUserID:
 		return idPresent
 	case f.IsReturnVisit && (!f.Anonymous || slices.ContainsFunc(messengers, isChannel)):

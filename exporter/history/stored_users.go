@@ -13,7 +13,11 @@ import (
 
 // cohortOfMetric has the metrics that depend on earlier visits, each with the first cohort that it counts.
 var cohortOfMetric = sync.OnceValue(func() map[string]session.Cohort {
-	cohorts := map[string]session.Cohort{collectors.UsersNew.Name: session.CohortNew, collectors.UserReturns.Name: session.CohortReturning}
+	cohorts := map[string]session.Cohort{
+		collectors.UsersNew.Name:    session.CohortNew,
+		collectors.UserReturns.Name: session.CohortReturning,
+		collectors.UserIDs.Name:     session.CohortReturning,
+	}
 	for _, m := range collectors.Catalog() {
 		for _, gauge := range m.UserGauges {
 			cohorts[gauge.Metric.Name] = gauge.Cohorts[0]

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/event/placeholder"
 )
 
 var userAgents = []string{
@@ -129,7 +130,11 @@ func (g *generator) value(f *event.Field, kind string) string {
 		return g.quoted("test", "TEST", "production")
 	}
 	if g.chance(5) {
-		return g.quoted(texts...)
+		text := g.pick(texts...)
+		if f.Name == "user" && placeholder.IsUser(text) { // The reference has no anonymous users. Package mapping tests them.
+			text += "1"
+		}
+		return quote(text)
 	}
 	return quote(g.number(f.Name+" ", 3, 90))
 }
