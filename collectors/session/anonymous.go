@@ -7,7 +7,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// A mapped chat whose user no event has named has an anonymous user, who is identified by the chat's key. If an event names the user
+// A chat whose user no event has named has an anonymous user, who is identified by the chat's key. If an event names the user
 // later, that person replaces the anonymous user. A counter cannot take a user back, so an anonymous user is counted as new only when
 // the chat closes.
 

@@ -67,7 +67,7 @@ func (s Scope) senders(signal *collectors.Signal, w, ago Window) Expr {
 	return senders
 }
 
-// signalsToCheck returns the signals of a KPI for which the series is no evidence. A channel that lacks any other signal adds only 0 to a sum.
+// signalsToCheck returns the signals of a KPI for which the series is no evidence. Without any other signal, the series is 0.
 func signalsToCheck(k collectors.KPI, from collectors.Series) []*collectors.Signal {
 	if k.IncludesAllBots { // The denominator has all bots, so only an empty numerator can make the KPI unknown.
 		return k.Requires

@@ -115,6 +115,9 @@ var firingCases = []firingCase{
 	{"BotSilent", "1m", `bot_messages_total{sender="user"} 0+2x300; bot_chats_started_total 0+0.5x300; bot_response_seconds_count{sender="bot"} 0x300`, []string{"2h", "4h"}, nil},
 	{"BotSilent", "1m", `bot_messages_total{sender="user"} 0+2x300; bot_chats_started_total 50x300; bot_response_seconds_count{sender="bot"} 0+2x120 240x180`, []string{"132m", "3h"}, nil},      // users talk to human agents
 	{"BotSilent warning", "30m", userMessages + `0+0.25x480; bot_chats_started_total 0+0.1x480; bot_response_seconds_count{sender="bot"} 0+0.25x240 60x240`, []string{"130h"}, []string{"145h"}}, // 5 chats a day
+	// Replies without a time count as answers, and a desk whose acceptances have no time reports its human agents.
+	{"BotSilent", "1m", `bot_messages_total{sender="user"} 0+2x300; bot_chats_started_total 0+0.5x300; bot_response_seconds_count{sender="bot"} 0x300; bot_responses_untimed_total{by="bot"} 0+2x120 240x180`, []string{"121m"}, []string{"132m"}},
+	{"BotHandoverUnanswered", "5m", `bot_handover_wait_seconds_count 0x600; bot_handover_untimed_total{by="message"} 0+1x600; bot_handover_unanswered_total 0+0.1x359 36+3x240`, []string{"30h"}, []string{"42h"}},
 	{"BotAnswersSlow", "1m", `bot_response_seconds_bucket{sender="bot",le="10"} 0+4x120 480x180; bot_response_seconds_bucket{sender="bot",le="30"} 0+4x300; bot_response_seconds_bucket{sender="bot",le="+Inf"} 0+4x300; ` +
 		`bot_response_seconds_count{sender="bot"} 0+4x300; bot_response_seconds_bucket{sender="operator",le="+Inf"} 0+90x300`, []string{"2h", "134m"}, []string{"140m"}},
 	{"BotHandoverFell learned", "10m", `bot_chats_started_total 0+20x1400; bot_handover_chats_total 0+2.4x1200 2880x200`, []string{"200h"}, []string{"208h"}},

@@ -70,6 +70,7 @@ var (
 		histogram("bot_response_seconds", `sender="bot"`, 20, 4, 0.8),
 		histogram("bot_event_delay_seconds", "", 0.05, 0.05, 0.05),
 		increments{`bot_messages_total{sender="user"}`: {1, 1, 1}, `bot_questions_total`: {1, 1, 1}},
+		increments{`bot_responses_untimed_total{by="bot"}`: {0, 0, 0}},
 	), nil}
 	// The first outcome is a request that no human agent answers, so the histogram does not count it.
 	handoverRequests = source{0.11, []float64{0.1, 0.05, 0.25, 0.6}, 2, merge(
@@ -79,6 +80,7 @@ var (
 			`bot_handover_unanswered_total`:               {1, 0, 0, 0},
 			`bot_handover_late_total{wait="short"}`:       {0, 0, 0, 0},
 			`bot_handover_late_total{wait="long"}`:        {0, 0, 0, 0},
+			`bot_handover_untimed_total{by="message"}`:    {0, 0, 0, 0},
 			`bot_handover_oldest_recent_wait_seconds`:     {0, 0, 0, 0},
 		},
 	), nil}
