@@ -212,7 +212,7 @@ func (p *panelInputs) losesSignal(part visibleValues) bool {
 }
 
 func (p *panelInputs) addQuery(query string) {
-	query = strings.ReplaceAll(query, `{outcome="transferred"} > 0`, "") // it only hides router bots, so no panel needs it
+	query = strings.ReplaceAll(query, `{outcome="transferred"}) > 0`, ")") // it only hides router bots, so no panel needs it
 	for _, s := range requiredSignals {
 		showsAbsence := slices.ContainsFunc(requiredSignals, func(other *collectors.Signal) bool { return other.OnlyAfter == s })
 		if !showsAbsence && strings.Contains(query, "max_over_time("+s.Evidence.Series[0].Metric.Name) {
