@@ -18,7 +18,7 @@ var (
 		"Number of return visits. Every visit after a user's first visit is a return visit.")
 	UserIDs = metric.Counter("bot_user_ids_total",
 		"Number of chats and return visits that showed whether users can be recognized. The ID is 'missing' if a chat starts without "+
-			"a user ID, or with its own ID as the user ID.",
+			"a user ID, or with its own ID as the user ID outside messengers.",
 		metric.EnumLabel[userID]("id"))
 )
 
@@ -32,15 +32,14 @@ const (
 
 func (id userID) String() string { return [...]string{"", "present", "missing", ""}[min(id, 3)] }
 
-// userIDOf returns 0 if the event shows neither. A chat's ID can identify a person too, which only a return visit proves. If no event
-// names that ID as the user, it must also be on a messenger, because a web visitor who resumes a chat would not be recognized later.
+// userIDOf returns 0 if the event shows neither. A chat's ID can identify a person too, which needs two of three signs: an event names
+// that ID as the user, the channel is a messenger, and the user returns.
 func userIDOf(f *session.Fact, messengers []string) userID {
 	isChannel := func(name string) bool { return strings.EqualFold(name, f.Channel) }
 	switch {
-	case !f.Seen:
-	case f.HasOwnUserID:
+	case f.HasOwnUserID, f.IsReturnVisit && !f.Anonymous:
 		return idPresent
-	case f.IsReturnVisit && (!f.Anonymous || slices.ContainsFunc(messengers, isChannel)):
+	case (f.Identified || f.IsReturnVisit) && slices.ContainsFunc(messengers, isChannel):
 		return idPresent
 	case f.Initiator != session.NotStarted:
 		return idMissing

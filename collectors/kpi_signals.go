@@ -24,9 +24,6 @@ type Signal struct {
 	// These fields are set only for the signals in [KPI.Requires].
 	Events  string   // the events that supply the signal, as a plural noun
 	Tallies []*Tally // count the same events as Evidence
-	// CoversBot makes an event on one channel count for all channels of the bot. It is set for the responses to requests, because
-	// a channel on which nobody ever responds is a total failure, and must not be left out as unknown.
-	CoversBot bool
 	// OnlyAfter, if set, is a signal that shows that this signal is missing. Without it, a channel is assumed to have this signal,
 	// so that the data of releases that counted neither signal keeps its values.
 	OnlyAfter *Signal
@@ -105,26 +102,19 @@ func (k KPI) Signals() []*Signal {
 	return list
 }
 
-// Sender is a bot on one channel. The channel is empty for a signal that has [Signal.CoversBot].
+// Sender is a bot on one channel.
 type Sender struct{ Bot, Channel string }
-
-// SenderOf returns the sender for which an event of the signal counts.
-func (s *Signal) SenderOf(bot, channel string) Sender {
-	if s.CoversBot {
-		return Sender{Bot: bot}
-	}
-	return Sender{bot, channel}
-}
 
 // Senders holds the senders of each signal.
 type Senders map[*Signal]map[Sender]bool
 
 // Lacks returns the first of the signals that a bot's channel lacks, or nil. It ignores the signals that have no entry.
 func (all Senders) Lacks(bot, channel string, signals []*Signal) *Signal {
+	sender := Sender{bot, channel}
 	for _, s := range signals {
 		senders, isTracked := all[s]
-		isAssumed := s.OnlyAfter != nil && !all[s.OnlyAfter][s.OnlyAfter.SenderOf(bot, channel)]
-		if isTracked && !isAssumed && !senders[s.SenderOf(bot, channel)] {
+		isAssumed := s.OnlyAfter != nil && !all[s.OnlyAfter][sender]
+		if isTracked && !isAssumed && !senders[sender] {
 			return s
 		}
 	}
@@ -182,8 +172,6 @@ func (s Signal) reveals(a Aspect) Signal { s.Reveals = a; return s }
 func (s Signal) from(kinds ...event.Kind) Signal { s.Kinds = kinds; return s }
 
 func (s Signal) shownBy(evidence Count) Signal { s.Evidence = evidence; return s }
-
-func (s Signal) coversBot() Signal { s.CoversBot = true; return s }
 
 func (s Signal) onlyAfter(absence Signal) Signal { s.OnlyAfter = &absence; return s }
 

@@ -40,7 +40,7 @@ func (s score) String() string {
 
 var (
 	surveySignal = required("CSAT survey offers", "csat.offered events", All(CSATOffered), surveys)
-	voteSignal   = required("CSAT ratings", "csat.submitted events", All(CSATScore), csatVotes).inColumn("csat").coversBot()
+	voteSignal   = required("CSAT ratings", "csat.submitted events", All(CSATScore), csatVotes).inColumn("csat")
 )
 
 // KPIs of satisfaction. A corrected CSAT rating is counted once, with its latest score.

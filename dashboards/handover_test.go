@@ -15,10 +15,10 @@ import (
 )
 
 // The bot "partial" reports no human agents, and "tickets" has no takeovers either. The help desk of "stopped" last accepted a request
-// before the range and on another channel. An agent of "writes" once wrote unasked.
+// before the range, and that of "elsewhere" only on another channel. An agent of "writes" once wrote unasked.
 func TestMissedAndWaitingUsersAreUnknownWithoutHumanAgents(t *testing.T) {
 	growth := map[string]float64{}
-	for bot, missed := range map[string]float64{"full": 1, "partial": 1, "stopped": 1, "writes": 1, "tickets": 0} {
+	for bot, missed := range map[string]float64{"full": 1, "partial": 1, "stopped": 1, "writes": 1, "elsewhere": 1, "tickets": 0} {
 		for _, name := range []string{"unanswered_total", "waiting_recent", "oldest_recent_wait_seconds"} {
 			growth[`bot_handover_`+name+`{bot="`+bot+`"}`] = missed
 		}
@@ -26,8 +26,10 @@ func TestMissedAndWaitingUsersAreUnknownWithoutHumanAgents(t *testing.T) {
 		growth[`bot_messages_total{sender="user",bot="`+bot+`"}`] = 10
 	}
 	growth[`bot_handover_wait_seconds_count{bot="full"}`] = 9
+	delete(growth, `bot_handover_wait_seconds_count{bot="stopped"}`)
 	h, end := hourlyHistory(t, 3, growth)
-	h.Load(t, time.Hour, `bot_handover_wait_seconds_count{job="j",channel="voice",bot="stopped"} 0 1x71`)
+	h.Load(t, time.Hour, `bot_handover_wait_seconds_count{job="j",channel="web",bot="stopped"} 0 1x71`)
+	h.Load(t, time.Hour, `bot_handover_wait_seconds_count{job="j",channel="voice",bot="elsewhere"} 0 1x71`)
 	h.Load(t, time.Hour, `bot_messages_total{job="j",channel="web",bot="writes",sender="operator"} 0 1x71`)
 	boards := allDashboards(t)
 	shown := func(title, bots string) map[string]float64 {
@@ -51,7 +53,7 @@ func TestMissedAndWaitingUsersAreUnknownWithoutHumanAgents(t *testing.T) {
 	for _, title := range []string{
 		"Missed handover rate", "Waiting for a human agent", "Handover queue", "Accepted and missed handovers", "Bots and channels",
 	} {
-		assert.Empty(t, shown(title, "partial|tickets"), title)
+		assert.Empty(t, shown(title, "partial|tickets|elsewhere"), title)
 		assert.NotEmpty(t, shown(title, "stopped"), title)
 	}
 }
@@ -60,6 +62,7 @@ func TestMissedAndWaitingUsersAreUnknownWithoutHumanAgents(t *testing.T) {
 func TestQueueShowsThatTheHelpDeskHasStopped(t *testing.T) {
 	var h promtest.History
 	h.Load(t, time.Minute, `bot_handover_wait_seconds_count{bot="shop",channel="web"} 5x182`)
+	h.Load(t, time.Minute, `bot_handover_wait_seconds_count{bot="shop",channel="app"} 5x182`)
 	h.Load(t, time.Minute, `bot_handover_waiting_recent{bot="shop",channel="web"} 1x59 0x79 0+1x42`)
 	h.Load(t, time.Minute, `bot_handover_waiting_recent{bot="shop",channel="app"} 0x159 2x22`)
 	chart := findPanel(t, allDashboards(t), "bot-handover", "Handover queue")

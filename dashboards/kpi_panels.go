@@ -64,15 +64,11 @@ func requiresNote(k collectors.KPI) string {
 	if k.RequiredPerBot() == nil {
 		return ""
 	}
-	var conditions []string
+	var events []string
 	for _, s := range k.Requires {
-		sender := "a channel"
-		if s.CoversBot {
-			sender = "a bot"
-		}
-		conditions = append(conditions, sender+" only once it has sent "+s.Events)
+		events = append(events, s.Events)
 	}
-	return fmt.Sprintf("\n\n%q includes %s.", k.Name, strings.Join(conditions, ", and "))
+	return fmt.Sprintf("\n\n%q includes a channel only once it has sent %s.", k.Name, strings.Join(events, " and "))
 }
 
 // lowerFirst converts the first letter of a name to lower case, unless the name starts with an

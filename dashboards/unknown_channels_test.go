@@ -20,7 +20,7 @@ func loadHourly(t *testing.T, series ...string) (h promtest.History, end time.Ti
 	return h, time.Unix(0, 0).Add(2 * day)
 }
 
-// The channel "sms" reports no surveys, and nobody answers those of "app".
+// The channel "sms" reports no surveys, and "app" reports no ratings.
 var surveysByChannel = []string{
 	`bot_csat_offered_total{bot="shop",channel="web"} 0+10`, `bot_csat_score_count{bot="shop",channel="web"} 0+8`,
 	`bot_csat_offered_total{bot="shop",channel="app"} 0+10`, `bot_csat_score_count{bot="shop",channel="app"} 0`,
@@ -35,7 +35,7 @@ func TestKPIsLeaveOutOnlyTheChannelsThatLackTheirEvents(t *testing.T) {
 			`bot_users_cohort{bot="shop",window="7d",cohort="returning",channel="` + channel + `"} ` + returning,
 		}
 	}
-	// The desk of "app" never answers, and the acceptances on "sms" have no times.
+	// The desk of "app" reports nothing, and the acceptances on "sms" have no times.
 	desks := []string{
 		`bot_handover_wait_seconds_count{bot="shop",channel="web"} 0+2`, `bot_handover_unanswered_total{bot="shop",channel="web"} 0`,
 		`bot_handover_wait_seconds_bucket{bot="shop",channel="web",le="300"} 0+2`,
@@ -48,9 +48,9 @@ func TestKPIsLeaveOutOnlyTheChannelsThatLackTheirEvents(t *testing.T) {
 		series []string
 		want   float64
 	}{
-		"survey response rate": {collectors.ResponseRate, surveysByChannel, 0.4},
-		"missed handover rate": {collectors.UnansweredRequests, desks, 0.3},
-		"service level":        {collectors.ServiceLevel, desks, 0.5},
+		"survey response rate": {collectors.ResponseRate, surveysByChannel, 0.8},
+		"missed handover rate": {collectors.UnansweredRequests, desks, 0.125},
+		"service level":        {collectors.ServiceLevel, desks, 1},
 		"returning rate": {collectors.ReturningRate, append(append(users("app", "40"), users("web", "0")...),
 			`bot_user_ids_total{bot="shop",channel="app",id="present"} 1`, `bot_user_ids_total{bot="shop",channel="app",id="missing"} 1`,
 			`bot_user_ids_total{bot="shop",channel="web",id="present"} 0`, `bot_user_ids_total{bot="shop",channel="web",id="missing"} 1`), 0.4},

@@ -58,8 +58,9 @@ dedup:
   max_ids: 1000000
 
 time:
-  # IANA time zone, such as Europe/Rome, that determines the hours, days and months in the KPIs. If
-  # it is not set, a data directory keeps its zone. Otherwise, the variable TZ applies.
+  # IANA time zone, such as Europe/Rome, that determines the hours, days and months in the KPIs.
+  # Without this setting, a data directory keeps its zone, and a new directory takes the zone in the
+  # variable TZ.
   zone: UTC
   # Maximum age of an event when NATS stores it. An older event is counted at the time when it was
   # stored, instead of at its own timestamp.

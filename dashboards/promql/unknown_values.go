@@ -22,11 +22,8 @@ func (s Scope) OfSenders(e Expr, signals []*collectors.Signal, w, ago Window) Ex
 	if !s.HideUnknown {
 		return e
 	}
+	on := []metric.Label{metric.Bot, metric.Channel}
 	for _, signal := range signals {
-		on := []metric.Label{metric.Bot, metric.Channel}
-		if signal.CoversBot {
-			on = on[:1]
-		}
 		senders := s.senders(signal, w, ago)
 		if signal.OnlyAfter == nil {
 			e = e.And(senders, on...)

@@ -301,8 +301,8 @@ func receiverDown(sel selection, s Recent) {
 		Summary: "Exporter " + instanceText + ": the embedded NATS server has used {{ $value | humanizePercentage }} of its " +
 			"storage, and refuses new events when it is full.",
 		Description: "The exporter could not make room by dropping its oldest counted events. Free or add disk space.",
-		Meaning:   "The embedded NATS server is running out of storage, and refuses new events when it is full.",
-		Threshold: "the embedded NATS server has used more than " + formatPercent(self.StorageWarningRatio) + " of its storage",
+		Meaning:     "The embedded NATS server is running out of storage, and refuses new events when it is full.",
+		Threshold:   "the embedded NATS server has used more than " + formatPercent(self.StorageWarningRatio) + " of its storage",
 	})
 }
 

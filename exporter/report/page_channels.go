@@ -32,6 +32,7 @@ func (p *plan) channelTable() *Table {
 		return nil
 	}
 	p.perChannel.result = p.main.result.Channels
+	p.perChannel.filter = p.main.filter
 	p.perChannel.averageDistribution()
 	byChannel := *p.main.Report
 	byChannel.perBot = p.perChannel.botRows()

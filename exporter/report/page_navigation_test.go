@@ -52,9 +52,14 @@ func TestChannelsOfABotHaveTheValuesOfTheirOwnPages(t *testing.T) {
 		assert.Equal(t, "report?bot=shop&channel="+name.Text, name.URL)
 		own := firstTable("shop", name.Text)
 		for _, kpi := range []string{"Unique users", "Chats", "Containment rate", "Chat handover rate"} {
-			want := own.Rows[0].Cells[slices.Index(own.Columns, htmlpage.Column{Name: kpi})]
 			got := row.Cells[slices.Index(channels.Columns, htmlpage.Column{Name: kpi})]
-			assert.Equal(t, want.Text, got.Text, "%s of %s", kpi, name.Text)
+			column := slices.Index(own.Columns, htmlpage.Column{Name: kpi})
+			if name.Text == "voice" && kpi == "Chat handover rate" { // Its page omits the module, which counted nothing in the period.
+				assert.Equal(t, -1, column)
+				assert.Equal(t, "0.0%", got.Text)
+				continue
+			}
+			assert.Equal(t, own.Rows[0].Cells[column].Text, got.Text, "%s of %s", kpi, name.Text)
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 
 // handoverSignal stands for all signals that reveal a handover.
 var handoverSignal = sync.OnceValue(func() *collectors.Signal {
-	s := &collectors.Signal{CoversBot: true}
+	s := &collectors.Signal{}
 	for _, m := range sharedCatalog() {
 		for i := range m.Signals {
 			if m.Signals[i].Reveals == collectors.AspectHandover {
@@ -39,7 +39,7 @@ func sendersOf(s *collectors.Signal, families []metric.Family, at int64) map[col
 		for i, group := range l.terms[term].groups {
 			if sums[i] > 0 {
 				labels := splitLabels(group, 2)
-				senders[s.SenderOf(labels[0], labels[1])] = true
+				senders[collectors.Sender{Bot: labels[0], Channel: labels[1]}] = true
 			}
 		}
 	}

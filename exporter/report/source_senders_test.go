@@ -55,16 +55,13 @@ func TestContainmentOfABotWithoutHandoversHasANoteInEverySource(t *testing.T) {
 }
 
 // botsWithDifferentEvents returns a day of chats. The bot "full" sends all events, "partial" only requests and votes, and "plain" only
-// messages. The help desk of "stopped" last accepted a request long ago on another channel, and an agent of "writes" once wrote unasked.
+// messages. The help desk of "stopped" last accepted a request long ago, and an agent of "writes" once wrote unasked.
 func botsWithDifferentEvents(t *testing.T) *Events {
 	request := event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover}
 	accept, end := event.Event{Kind: event.HandoverAccepted}, event.Event{Kind: event.ChatEnded}
 	offer, vote := event.Event{Kind: event.CSATOffered}, event.Event{Kind: event.CSATSubmitted, Score: 5, Scale: 5}
 	var l chatLog
 	l.exchange(logStart.AddDate(0, 0, -130), "stopped", "u", request, accept, end)
-	for i := range l {
-		l[i].Channel = "voice"
-	}
 	for day := -129; day < -2; day++ {
 		l.exchange(logStart.AddDate(0, 0, day), "plain", "u")
 	}
@@ -149,7 +146,7 @@ func TestCurrentKPIsAreUnknownWithoutTheirEvents(t *testing.T) {
 	sheet, err := Current(set.Families(), now, nil)
 	require.NoError(t, err)
 	requireValues(t, &Report{Sheet: *sheet}, map[string]string{
-		"Missed handover rate|partial|web": "", "Missed handover rate|stopped|web": "1", "Chat handover rate|plain|web": "",
+		"Missed handover rate|partial|web": "", "Missed handover rate|stopped|web": "0.5", "Chat handover rate|plain|web": "",
 	})
 	missed := slices.DeleteFunc(collectors.PerChatKPIs(), func(k collectors.KPI) bool { return k.Name != "Missed handover rate" })
 	sheet, err = CurrentByBot(set.Families(), now, nil, missed...)

@@ -62,13 +62,23 @@ func TestKPIsLeaveOutTheChannelsThatNeverSendTheirEvents(t *testing.T) {
 	})
 }
 
-func TestChannelOnWhichNobodyRespondsIsATotalFailure(t *testing.T) {
+func TestDeskAndSurveyToolOfOneChannelSayNothingAboutAnother(t *testing.T) {
 	var l chatLog
 	l.onChannel(logStart, "web", "a", takeoverRequest, deskAcceptance, surveyOffer, surveyVote)
-	l.onChannel(logStart, "app", "b", takeoverRequest, surveyOffer)
+	l.onChannel(logStart, "web", "b", takeoverRequest, surveyOffer)
+	l.onChannel(logStart, "app", "c", takeoverRequest, surveyOffer)
 	l.inEverySource(t, func(t *testing.T, total, byChannel *Report) {
 		requireValues(t, total, map[string]string{"Missed handover rate": "0.5", "Service level": "0.5", "Survey response rate": "0.5"})
-		requireValues(t, byChannel, map[string]string{"Missed handover rate|app": "1", "Service level|app": "0", "Survey response rate|app": "0"})
+		requireValues(t, byChannel, map[string]string{"Missed handover rate|app": "", "Service level|app": "", "Survey response rate|app": ""})
+	})
+}
+
+func TestSurveyThatIsAnsweredOnAnotherChannelHasNoResponseRate(t *testing.T) {
+	var l chatLog
+	l.onChannel(logStart, "web", "a", surveyOffer)
+	l.onChannel(logStart, "email", "a", surveyVote)
+	l.inEverySource(t, func(t *testing.T, total, _ *Report) {
+		requireValues(t, total, map[string]string{"Survey response rate": "", "Total number of votes": "1"})
 	})
 }
 
@@ -106,6 +116,7 @@ func TestReturningRateNeedsUserIDs(t *testing.T) {
 	visit(0, "lasting-ids", "c1", "CHAT")
 	visit(0, "resumed", "c1", "guest")
 	visit(0, "sms", "c1", "guest")
+	visit(0, "whatsapp", "c1", "CHAT")
 	visit(0, "placeholders", "c1", "guest")
 	visit(2*time.Hour, "placeholders", "c2", "guest")
 	visit(2*time.Hour, "lasting-ids", "c1", "CHAT")
@@ -114,11 +125,11 @@ func TestReturningRateNeedsUserIDs(t *testing.T) {
 	l.inEverySource(t, func(t *testing.T, total, byChannel *Report) {
 		const rate = "Returning rate"
 		requireValues(t, byChannel, map[string]string{
-			rate + "|named": "0", rate + "|lasting-ids": "1", rate + "|sms": "1",
+			rate + "|named": "0", rate + "|lasting-ids": "1", rate + "|sms": "1", rate + "|whatsapp": "0",
 			rate + "|chat-ids": "", rate + "|resumed": "", rate + "|placeholders": "",
 			"Unique users|placeholders": "2",
 		})
-		requireValues(t, total, map[string]string{rate: "0.666667"})
+		requireValues(t, total, map[string]string{rate: "0.5"})
 	})
 }
 
@@ -128,4 +139,25 @@ func TestDayOfAnEarlierReleaseKeepsItsReturningRate(t *testing.T) {
 	require.NoError(t, err)
 	h.Files = []history.File{history.InMemory(h.Files[0].Label, data)}
 	requireValues(t, mustMake(t, h, Options{Period: daysOfLog(0, 0)}), map[string]string{"Returning rate": "0"})
+}
+
+func TestTableOfChannelsIgnoresTheEventsOfOtherBots(t *testing.T) {
+	var l chatLog
+	l.onChannel(logStart, "web", "a", takeoverRequest)
+	l.onChannel(logStart, "app", "b")
+	ofBank := l.onChannel(logStart, "app", "c", takeoverRequest)
+	for i := range ofBank {
+		ofBank[i].Bot = "bank"
+	}
+	l = append(l, event.Event{Time: logStart.AddDate(0, 0, 1).UnixNano()})
+	var stream Events
+	l.report(t, func(e *Events, _ *Options) { stream = Events{Config: e.Config, Run: e.Run} })
+
+	table := mustMake(t, &stream, Options{Period: daysOfLog(0, 0), Bot: "shop"}.Charted()).channels
+	column := slices.IndexFunc(table.Columns, func(c TableColumn) bool { return c.Name == "Chat handover rate" })
+	rates := map[string]string{}
+	for _, row := range table.Rows {
+		rates[row[0].Text] = row[column].Text
+	}
+	require.Equal(t, map[string]string{"web": "100.0%", "app": None}, rates)
 }

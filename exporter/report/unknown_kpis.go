@@ -107,7 +107,12 @@ func (r *Report) hides(a collectors.Aspect, within Pair) bool {
 		return false
 	}
 	if bot := cmp.Or(within.Bot, r.filter.Bot); bot != "" {
-		return !handovers[collectors.Sender{Bot: bot}]
+		for sender := range handovers {
+			if sender.Bot == bot {
+				return false
+			}
+		}
+		return true
 	}
 	return len(handovers) == 0
 }

@@ -15,8 +15,8 @@ var requiredSignals = collectors.RequiredSignals(collectors.Catalog())
 func (r *Reader) noteSignals(f *session.Fact) {
 	for _, s := range requiredSignals {
 		for _, t := range s.Tallies {
-			if t.OfEvent(f) > 0 && !r.Senders[s][s.SenderOf(f.Bot, f.Channel)] {
-				r.Senders[s][s.SenderOf(strings.Clone(f.Bot), strings.Clone(f.Channel))] = true
+			if t.OfEvent(f) > 0 && !r.Senders[s][collectors.Sender{Bot: f.Bot, Channel: f.Channel}] {
+				r.Senders[s][collectors.Sender{Bot: strings.Clone(f.Bot), Channel: strings.Clone(f.Channel)}] = true
 			}
 		}
 	}

@@ -25,7 +25,8 @@ func (p *Source) senders(ctx context.Context, periods ...timetext.TimeRange) (co
 				return nil, err
 			}
 			for _, s := range series {
-				senders[signal][signal.SenderOf(labelValue(s.Metric, metric.Bot), labelValue(s.Metric, metric.Channel))] = true
+				sender := collectors.Sender{Bot: labelValue(s.Metric, metric.Bot), Channel: labelValue(s.Metric, metric.Channel)}
+				senders[signal][sender] = true
 			}
 		}
 	}
@@ -46,9 +47,8 @@ func onlySenders(k collectors.KPI, result *report.Result) collectors.KPI {
 			k = k.Where(metric.Bot, botsOf(result.Senders[s])...)
 		}
 	}
-	perChannel := slices.DeleteFunc(slices.Clone(k.RequiredPerBot()), func(s *collectors.Signal) bool { return s.CoversBot })
 	for p := range pairs {
-		if p.Channel != "" && result.Senders.Lacks(p.Bot, p.Channel, perChannel) != nil {
+		if result.Senders.Lacks(p.Bot, p.Channel, k.RequiredPerBot()) != nil {
 			k.Excluded = append(k.Excluded, p)
 		}
 	}

@@ -32,7 +32,7 @@ func TestQueriesExcludeOnlyTheChannelsThatLackASignal(t *testing.T) {
 	ids := collectors.ReturningRate.Requires[0]
 	result := &report.Result{
 		Pairs:   []report.Pair{report.Pair(web), report.Pair(sms)},
-		Senders: collectors.Senders{offers: {web: true}, votes: {{Bot: "shop"}: true}, ids: {}, ids.OnlyAfter: {web: true}},
+		Senders: collectors.Senders{offers: {web: true}, votes: {web: true, sms: true}, ids: {}, ids.OnlyAfter: {web: true}},
 	}
 	require.Equal(t, []collectors.Sender{sms}, onlySenders(collectors.ResponseRate, result).Excluded)
 	require.Equal(t, []collectors.Sender{web}, onlySenders(collectors.ReturningRate, result).Excluded)
