@@ -88,7 +88,9 @@ func newEngagement(d deps) *Module {
 		Name: "engagement", Title: "Engagement",
 		families: []metric.Family{cohorts, returns, ids},
 		optional: []metric.Family{ids},
-		kinds:    event.KindsWithRole(event.SeesUser),
+		// Any event of a chat can start it or name its user.
+		kinds: slices.DeleteFunc(event.Kinds(), func(k event.Kind) bool { return k.Has(event.Standalone) }),
+		needs: event.KindsWithRole(event.SeesUser),
 		count: func(f *session.Fact) {
 			ids.Inc(f.Pair, userIDOf(f, d.cfg.Session.UserSessions))
 			if f.IsReturnVisit {
