@@ -68,6 +68,8 @@ func TestCheckSuggestsColumnsForALikelyMistakeInATable(t *testing.T) {
 	out := transcript(t, "check --strict --column=user=user_id "+file)
 	require.Equal(t, 1, strings.Count(out, "hint: the user column contains a placeholder instead of an ID"), out)
 	require.Contains(t, out, "exit code 1")
+
+	file = testutil.TempFile(t, "shop.csv", strings.ReplaceAll(table, "{{user.id}}", "u-1"))
 	require.Contains(t, transcript(t, "check --explain --column=user=user_id "+file),
 		"all 5 chats have the same user; name the column that identifies the person with --column=user=NAME")
 }

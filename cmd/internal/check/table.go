@@ -57,8 +57,8 @@ func (c *checker) tableHints(e *event.Event) (hints []lint.Finding) {
 		if meaning != "chat" && meaning != "user" {
 			return
 		}
-		text := fmt.Sprintf("the %[1]s column %[2]s, so unrelated rows are counted as one %[1]s; if another column "+
-			"identifies the %[1]s, add --column=%[1]s=NAME", meaning, problem)
+		text := fmt.Sprintf("the %[1]s column %[2]s, so it does not identify the %[1]s; if another column "+
+			"does, add --column=%[1]s=NAME", meaning, problem)
 		hints = append(hints, lint.Finding{Text: text, Strict: hint.Strict})
 	}
 	for _, bad := range lint.AppendBadIDs(nil, e) {
