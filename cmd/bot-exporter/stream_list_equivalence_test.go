@@ -114,9 +114,13 @@ func (p listAndControl) requireSameOutput(t *testing.T, ofControl, ofList []stri
 
 var logTime = regexp.MustCompile(`(?m)^time=\S+ `)
 
+// messagePosition matches where check has found a message. Each stream of a list has its own sequence numbers.
+var messagePosition = regexp.MustCompile(`(?m)^message \d+ (on|of) \S+:`)
+
 // outcomeOf runs a command, and returns its exit code, its output and its log.
 func outcomeOf(t *testing.T, args ...string) string {
 	code, out, log := runCommand(t, "", args...)
+	out = messagePosition.ReplaceAllString(out, "message:")
 	return fmt.Sprintf("exit code %d\n%s%s", code, out, logTime.ReplaceAllString(log, ""))
 }
 

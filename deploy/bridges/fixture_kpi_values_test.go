@@ -60,8 +60,8 @@ var (
 // later is an event for another bot that advances stream time, so that all earlier chats end.
 const later = `{"specversion": "1.0", "id": "1", "source": "/later", "type": "bot.custom", "time": "2026-01-20T00:00:00Z", "data": {"bot": "later", "channel": "web", "event": "later"}}`
 
-// earlierAgent is a format for an event before the period that shows that a bot has human agents. Missed handovers are unknown without it.
-const earlierAgent = `{"specversion": "1.0", "id": "1", "source": "/earlier", "type": "bot.message.operator", "time": "2026-01-01T00:00:00Z", "data": {"bot": %q, "channel": "web", "chat": "earlier"}}` + "\n"
+// earlierAgent is a format for an event before the period that shows that a channel has human agents. Missed handovers are unknown without it.
+const earlierAgent = `{"specversion": "1.0", "id": "1", "source": "/earlier", "type": "bot.message.operator", "time": "2026-01-01T00:00:00Z", "data": {"bot": %q, "channel": %q, "chat": "earlier"}}` + "\n"
 
 // testChat checks the KPIs that a report computes from a fixture's events.
 func testChat(t *testing.T, name string, events []byte) {
@@ -71,9 +71,9 @@ func testChat(t *testing.T, name string, events []byte) {
 		return
 	}
 	if strings.HasSuffix(name, "/abandoned") {
-		var first struct{ Data struct{ Bot string } }
+		var first struct{ Data struct{ Bot, Channel string } }
 		require.NoError(t, json.NewDecoder(bytes.NewReader(events)).Decode(&first))
-		events = append(fmt.Appendf(nil, earlierAgent, first.Data.Bot), events...)
+		events = append(fmt.Appendf(nil, earlierAgent, first.Data.Bot, first.Data.Channel), events...)
 	}
 	file := filepath.Join(t.TempDir(), "events.ndjson")
 	require.NoError(t, os.WriteFile(file, append(events, later...), 0o600))

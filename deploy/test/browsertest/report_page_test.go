@@ -53,7 +53,7 @@ func startExporter(t *testing.T) *proctest.Server {
 			sent++
 			id := strconv.Itoa(sent)
 			body, err := json.Marshal(map[string]any{"specversion": "1.0", "type": "bot.element.clicked", "source": "/test", "id": id,
-				"data": map[string]string{"bot": button.bot, "channel": button.channel, "chat": id, "user": id, "element": "link",
+				"data": map[string]string{"bot": button.bot, "channel": button.channel, "chat": id, "user": "u" + id, "element": "link",
 					"title": button.title, "target": "url", "destination": "https://shop.example/" + strings.Repeat("long", 20)}})
 			require.NoError(t, err)
 			request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+receiver, strings.NewReader(string(body)))
