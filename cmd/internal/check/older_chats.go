@@ -76,7 +76,7 @@ func (p *pendingRejection) key() eventKey {
 	return eventKey{where, p.chat, p.kind}
 }
 
-// certainRejections returns the skipped events that the exporter rejects, because it knows no more about their chats than this checker.
+// certainRejections returns the skipped events that the exporter rejects, because it has no earlier event of their chats either.
 func (c *checker) certainRejections(isStream bool, retention time.Duration) map[eventKey]bool {
 	u := &c.trial.unknown
 	areNamedLate := u.chatsAreNamedLate() && !u.isMostlyUnsorted()

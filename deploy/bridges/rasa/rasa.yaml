@@ -259,7 +259,7 @@ output:
         backoff: {initial_interval: 500ms, max_interval: 3s, max_elapsed_time: 0s}
         output:
           # If NATS is down for two minutes, nats_jetstream closes its connection and never opens another. The bridge then exits
-          # with an error, so that systemd, Kubernetes or Docker restarts it. A new process waits for NATS indefinitely.
+          # with an error, so that systemd, Kubernetes or Docker restarts it.
           fallback:
             - nats_jetstream: *nats
             - switch:
