@@ -31,7 +31,7 @@ func TestDateWithAYearCoversExactlyItsLocalDay(t *testing.T) {
 			end, err := time.Parse(time.RFC3339, c.end)
 			require.NoError(t, err)
 			for _, ago := range []Duration{0, 12 * hour} {
-				query, err := c.date.during(c.zone, ago).PromQL()
+				query, err := calendar{dates: []Date{c.date}, zone: c.zone}.inFixedZone(ago).PromQL()
 				require.NoError(t, err)
 				for at, want := range map[time.Time]int{start.Add(-time.Second): 0, start: 1, end.Add(-time.Second): 1, end: 0} {
 					require.Len(t, history{}.At(t, query, at.Add(time.Duration(ago))), want, "%s, %s later", at, time.Duration(ago))
@@ -41,15 +41,34 @@ func TestDateWithAYearCoversExactlyItsLocalDay(t *testing.T) {
 	}
 }
 
-func TestDateWithAYearIsTwoTimestamps(t *testing.T) {
-	query, err := Date{2026, time.April, 6}.during("Europe/Rome", 0).PromQL()
+func TestRecurringDatesCoverTheirLocalDayInEveryYear(t *testing.T) {
+	dates := []Date{{0, time.October, 26}, {0, time.March, 29}, {0, time.May, 1}, {0, time.December, 25}, {0, time.November, 2}}
+	for _, zone := range []string{"Europe/Vienna", "America/New_York", "Australia/Lord_Howe", "Africa/Casablanca"} {
+		location, err := time.LoadLocation(zone)
+		require.NoError(t, err)
+		query, err := calendar{dates: dates, zone: zone}.inFixedZone(12 * hour).PromQL()
+		require.NoError(t, err)
+		for _, year := range []int{2025, 2026, 2027, 2028, 2050} {
+			for _, d := range dates {
+				start := time.Date(year, d.Month, d.Day, 0, 0, 0, 0, location)
+				end := start.AddDate(0, 0, 1)
+				for at, want := range map[time.Time]int{start.Add(-time.Second): 0, start: 1, end.Add(-time.Second): 1, end: 0} {
+					require.Len(t, history{}.At(t, query, at.Add(12*time.Hour)), want, "%s in %s", at, zone)
+				}
+			}
+		}
+	}
+}
+
+func TestDateWithAYearHasOneOffset(t *testing.T) {
+	query, err := calendar{dates: []Date{{2026, time.April, 6}}, zone: "Europe/Rome"}.inFixedZone(0).PromQL()
 	require.NoError(t, err)
-	require.Equal(t, "vector(time()) >= 1775426400 < 1775512800", query)
+	require.Equal(t, "vector(1) unless floor(vector(time() + 7200) / 86400) != 20549", query)
 }
 
 func TestRulesWithYearsOfHolidaysFitTheQueryLimitOfVictoriaMetrics(t *testing.T) {
 	const maxQueryLen = 16384
-	var dates []string
+	dates := []string{"01-01", "03-25", "05-01", "10-26", "10-31", "12-25"}
 	for week := range 90 {
 		dates = append(dates, time.Date(2027, time.January, 1+7*week, 0, 0, 0, 0, time.UTC).Format(time.DateOnly))
 	}

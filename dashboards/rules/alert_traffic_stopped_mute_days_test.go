@@ -45,7 +45,7 @@ overrides:
 
 // In summer, Rome is two hours ahead of UTC.
 func TestMutedDaysUseDaylightSavingOffset(t *testing.T) {
-	summer, err := Date{0, time.April, 6}.during("Europe/Rome", 0).PromQL()
+	summer, err := calendar{dates: []Date{{0, time.April, 6}}, zone: "Europe/Rome"}.inFixedZone(0).PromQL()
 	require.NoError(t, err)
-	require.Equal(t, "month(vector(time() + 7200)) == 4 and day_of_month(vector(time() + 7200)) == 6", summer)
+	require.Equal(t, "vector(1) unless floor(vector(time() + 7200) / 86400) % 1461 != 95 != 460 != 826 != 1191", summer)
 }

@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/configfile"
@@ -92,28 +94,37 @@ func (d Date) dayNumber() float64 { return float64(d.midnight().Unix()) / day.se
 
 // inFixedZone has a result if it was one of the dates at the given time ago.
 func (c calendar) inFixedZone(ago Duration) promql.Expr {
-	var days []promql.Expr
-	for _, d := range c.dates {
-		days = append(days, d.during(c.zone, ago))
-	}
-	return promql.Union(days...)
-}
-
-// during returns an expression that has a result while it is this date in the given time zone. The
-// parameter "ago" tests an earlier time instead of the evaluation time.
-func (d Date) during(zone string, ago Duration) promql.Expr {
-	location, err := configfile.Zone(zone, time.LoadLocation)
+	location, err := configfile.Zone(c.zone, time.LoadLocation)
 	if err != nil {
 		return promql.Expr{} // validate reports the invalid zone
 	}
-	if d.Year != 0 {
-		noon := time.Date(d.Year, d.Month, d.Day, 12, 0, 0, 0, location)
-		start := session.EndOfDay(noon.AddDate(0, 0, -1)).Add(time.Duration(ago))
-		end := session.EndOfDay(noon).Add(time.Duration(ago))
-		return promql.Time().Func("vector").Compare(">=", promql.Timestamp(start)).Compare("<", promql.Timestamp(end))
+	// PromQL supports only UTC. The offset must be right only when a date begins or ends, so it changes at the noon before, if at all.
+	var local promql.Expr
+	var previous float64
+	for i, midnight := range c.midnights() {
+		noon := time.Date(midnight.Year(), midnight.Month(), midnight.Day()-1, 12, 0, 0, 0, location)
+		offset := midnight.Sub(session.EndOfDay(noon)).Seconds()
+		if i == 0 {
+			local = promql.Time().Add(promql.Number(offset - ago.seconds()))
+		} else if offset != previous {
+			hasChanged := promql.Time().Compare("> bool", promql.Timestamp(noon.Add(time.Duration(ago))))
+			local = local.Add(promql.Number(offset - previous).Mul(hasChanged))
+		}
+		previous = offset
 	}
-	// PromQL supports only UTC, so a recurring date uses the zone's offset at noon on that date in a leap year.
-	_, offset := time.Date(2024, d.Month, d.Day, 12, 0, 0, 0, location).Zone()
-	at := promql.Time().Add(promql.Number(float64(offset) - ago.seconds())).Func("vector")
-	return at.Func("month").Where("==", float64(d.Month)).And(at.Func("day_of_month").Where("==", float64(d.Day)))
+	today := local.Func("vector").Div(promql.Number(day.seconds())).Func("floor")
+	return promql.Number(1).Func("vector").Unless(withoutDates(today, c.dates))
+}
+
+// midnights returns the sorted times at which the dates begin and end in UTC.
+func (c calendar) midnights() (list []time.Time) {
+	const firstYear, lastYear = 2024, 2050 // of a recurring date; each year can lengthen the query
+	for _, d := range c.dates {
+		for year := cmp.Or(d.Year, firstYear); year <= cmp.Or(d.Year, lastYear); year++ {
+			start := Date{year, d.Month, d.Day}.midnight()
+			list = append(list, start, start.AddDate(0, 0, 1))
+		}
+	}
+	slices.SortFunc(list, time.Time.Compare)
+	return list
 }
