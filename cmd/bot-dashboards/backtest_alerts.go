@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -35,10 +36,14 @@ func (c *checker) backtest(ctx context.Context, cfg rules.Config, out io.Writer)
 	if err != nil {
 		return err
 	}
+	if zone := c.exporterZone(ctx, cfg.Selector); zone != nil && os.Getenv("TZ") == "" {
+		c = &checker{c.api, c.now.In(zone), c.span}
+		fmt.Fprintf(out, "Times are in the exporter's time zone, %s.\n\n", zone)
+	}
 	note := ""
 	if start := c.now.Add(-c.span); first.Sub(start) > maxScrapeGap { // BotExporterDown would fire for the time without data.
 		note = fmt.Sprintf("The time from %s to %s was skipped, because Prometheus has no exporter data for it.\n",
-			start.Format(timeLayout), first.Format(timeLayout))
+			start.Format(timeLayout), first.In(c.now.Location()).Format(timeLayout))
 		c = &checker{c.api, c.now, c.now.Sub(first)}
 	}
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
@@ -70,6 +75,20 @@ func (c *checker) backtest(ctx context.Context, cfg rules.Config, out io.Writer)
 	return errors.Join(append(errs, table.Flush())...)
 }
 
+// exporterZone returns the time zone of the running exporters, or nil if it is unknown or they disagree.
+func (c *checker) exporterZone(ctx context.Context, selector string) *time.Location {
+	query, err := ruleScope(selector).TimeZones(0)
+	if err != nil {
+		return nil
+	}
+	found, err := c.firstQuery(ctx, query)
+	if err != nil || len(found) != 1 || found[0].Metric["time_zone"] == "" {
+		return nil
+	}
+	zone, _ := time.LoadLocation(string(found[0].Metric["time_zone"]))
+	return zone
+}
+
 // reportMissingGauges prints a note if the exporter's gauges for alerts do not cover the time range.
 func (c *checker) reportMissingGauges(ctx context.Context, selector string, out io.Writer) error {
 	first, err := c.firstSample(ctx, selector, collectors.BaselineDeviation)
@@ -82,7 +101,7 @@ func (c *checker) reportMissingGauges(ctx context.Context, selector string, out 
 	case first.Equal(c.now):
 		fmt.Fprintf(out, note, "in the time range")
 	case c.span-c.now.Sub(first) > maxScrapeGap:
-		fmt.Fprintf(out, note, "before "+first.Format(timeLayout))
+		fmt.Fprintf(out, note, "before "+first.In(c.now.Location()).Format(timeLayout))
 	}
 	return nil
 }

@@ -128,12 +128,16 @@ func TestBacktestFindsARateThatIsWorseThanUsual(t *testing.T) {
 func TestBacktestFindsASilentBot(t *testing.T) {
 	promtool, program := proctest.Tool(t, "PROMTOOL"), proctest.Tool(t, "PROMETHEUS")
 	dir := t.TempDir()
-	end := time.Now().Truncate(time.Minute)
+	t.Setenv("TZ", "")
+	exporterZone, err := time.LoadLocation("Asia/Kathmandu")
+	require.NoError(t, err)
+	end := time.Now().Truncate(time.Minute).In(exporterZone)
 	var text strings.Builder
 	for ago := 300; ago >= 0; ago-- {
 		n, answers := 300-ago, min(300-ago, 180)+max(0, 60-ago)
 		for series, v := range map[string]int{
-			`bot_exporter_ready{`:                                                  1,
+			`bot_exporter_ready{`: 1,
+			`bot_exporter_time_zone_info{time_zone="Asia/Kathmandu",`:              1,
 			`bot_events_total{kind="message.user",`:                                4 * n,
 			`bot_chats_started_total{bot="shop",channel="web",`:                    n,
 			`bot_messages_total{bot="shop",channel="web",sender="user",`:           4 * n,
@@ -162,6 +166,7 @@ func TestBacktestFindsASilentBot(t *testing.T) {
 		from = append(from, end.Add(-time.Duration(ago)*time.Minute).Format(timeLayout))
 	}
 	require.Regexp(t, `(?m)^BotSilent +bots shop web +1 +1h\d+m +(`+strings.Join(from, "|")+`) for 1h\d+m$`, out)
+	require.Contains(t, out, "Times are in the exporter's time zone, Asia/Kathmandu.")
 	require.NotContains(t, out, "another")
 	require.NotContains(t, out, "BotExporterDown")
 	require.NotContains(t, out, "skipped")
@@ -174,8 +179,10 @@ func TestBacktestFindsASilentBot(t *testing.T) {
 	require.Contains(t, out, " to "+end.Add(-300*time.Minute).Format(timeLayout)+" was skipped, because Prometheus has no exporter data")
 
 	span = "4h"
+	t.Setenv("TZ", "UTC")
 	out, err = backtest("min_count: 50, long_min_count: 500")
 	require.NoError(t, err)
+	require.NotContains(t, out, "Kathmandu", "TZ takes precedence")
 	require.NotContains(t, out, "BotSilent")
 	_, err = backtest("", `--selector=job="other"`)
 	require.ErrorContains(t, err, "no exporter data found in the time range; check that Prometheus scrapes the exporter")

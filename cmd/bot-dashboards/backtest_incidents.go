@@ -121,7 +121,7 @@ func formatIncidents(list []firingPeriod, now time.Time) string {
 		}
 		total += length
 		if i < maxListed {
-			when = append(when, fmt.Sprintf("%s for %s%s", p.from.Local().Format(timeLayout), model.Duration(length), state))
+			when = append(when, fmt.Sprintf("%s for %s%s", p.from.In(now.Location()).Format(timeLayout), model.Duration(length), state))
 		} else if i == len(list)-1 {
 			when = append(when, fmt.Sprintf("%d more%s", len(list)-maxListed, state))
 		}

@@ -1,5 +1,5 @@
 # Emails a report of last week's KPIs every Monday, with HTML and CSV attachments.
-# Set the image, the Prometheus URL, the SMTP server, the email addresses and the time zone below.
+# Set the image, the Prometheus URL, the SMTP server and the email addresses below.
 # Then create the CronJob, and run it once as a test.
 #
 #   kubectl apply -f report.yaml
@@ -33,13 +33,13 @@ spec:
           initContainers:
             - name: page
               image: &image ghcr.io/bot-exporter/bot-exporter:0.13.0-dev
-              args: [report, --prometheus.url=http://prometheus:9090, &zone --time.zone=Europe/Rome, --format=html, --output=/report/week.html]
+              args: [report, --prometheus.url=http://prometheus:9090, --format=html, --output=/report/week.html]
               volumeMounts: &mounts [{name: report, mountPath: /report}]
               securityContext: &security {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
               resources: &resources {requests: {cpu: 50m, memory: 64Mi}, limits: {memory: 256Mi}}
             - name: table
               image: *image
-              args: [report, --prometheus.url=http://prometheus:9090, *zone, --format=csv, "--by=day,bot,channel", --output=/report/week.csv]
+              args: [report, --prometheus.url=http://prometheus:9090, --format=csv, "--by=day,bot,channel", --output=/report/week.csv]
               volumeMounts: *mounts
               securityContext: *security
               resources: *resources

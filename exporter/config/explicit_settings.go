@@ -34,6 +34,9 @@ const (
 	web          = "web"
 )
 
+// IsExplicit reports whether the user has set a setting.
+func (c Config) IsExplicit(name string) bool { return slices.Contains(c.explicit, name) }
+
 // SetDefault is like [Config.Set], but keeps a value that the user has set explicitly.
 func (c *Config) SetDefault(name, value string) error {
 	explicit := c.explicit

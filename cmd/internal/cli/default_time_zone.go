@@ -17,6 +17,11 @@ func (f *SettingFlags) KeepZoneOf(storagePath string) {
 	}
 }
 
+// HasZone reports whether the user has chosen the time zone of cfg, either directly or with --storage.path.
+func (f *SettingFlags) HasZone(cfg config.Config) bool {
+	return cfg.IsExplicit("time.zone") || f.stored.Fingerprint != ""
+}
+
 // zoneFromTZ returns the name of the time zone in the variable TZ, which can also hold a path such as :/etc/localtime.
 func zoneFromTZ() string {
 	name := strings.TrimPrefix(os.Getenv("TZ"), ":")

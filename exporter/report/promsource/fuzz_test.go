@@ -38,6 +38,7 @@ func (cannedClient) Report(collectors.KPI, time.Duration, string, ...metric.Labe
 func (cannedClient) BotsWith(collectors.Count, time.Duration) (string, error) { return "x", nil }
 
 func (cannedClient) KPIsExposed(time.Duration) (string, error)  { return "x", nil }
+func (cannedClient) TimeZones(time.Duration) (string, error)    { return "x", nil }
 func (cannedClient) Targets() (string, error)                   { return "x", nil }
 func (cannedClient) Alerts(time.Duration, bool) (string, error) { return "x", nil }
 

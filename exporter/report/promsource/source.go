@@ -40,6 +40,8 @@ type QueryWriter interface {
 	BotsWith(counters collectors.Count, before time.Duration) (string, error)
 	// Targets returns a query for the time of the first event of each target that exposes KPIs.
 	Targets() (string, error)
+	// TimeZones returns a query for the time zones of the exporters within the given duration, which can be 0.
+	TimeZones(before time.Duration) (string, error)
 	// Alerts returns a query for the number of seconds that each alert fired during the period,
 	// grouped by alert name and bot. If the second argument is true, the query instead counts how
 	// often each alert started firing. If alerting rules are being evaluated, the result also has

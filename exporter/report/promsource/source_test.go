@@ -58,6 +58,8 @@ func (w fakeWriter) KPIsExposed(before time.Duration) (string, error) {
 func (w fakeWriter) BotsWith(evidence collectors.Count, before time.Duration) (string, error) {
 	return fmt.Sprint("senders ", evidence, before), nil
 }
+func (w fakeWriter) TimeZones(time.Duration) (string, error) { return "zones", nil }
+
 func (w fakeWriter) Targets() (string, error) { return "targets", nil }
 func (w fakeWriter) Alerts(length time.Duration, began bool) (string, error) {
 	return fmt.Sprint("alerts ", length, began), nil

@@ -17,9 +17,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/suggest"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
 	"github.com/bot-exporter/bot-exporter/exporter/input/count"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/report/promsource"
 	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 )
 
@@ -52,7 +54,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			return 2, err
 		}
 		defer in.Close()
-		var source report.Source
+		var source *promsource.Source
 		if prometheus.URL != "" {
 			source, err = prometheus.Source()
 			if err != nil {
@@ -73,8 +75,16 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		if err != nil {
 			return 2, err
 		}
-		if _, err := inputflags.ParseTimeRange(flags.From, "to", flags.To, in.Config.KPIs.Session.Location); err != nil {
+		span, err := inputflags.ParseTimeRange(flags.From, "to", flags.To, in.Config.KPIs.Session.Location)
+		if err != nil {
 			return 2, err // fail before a long file is read
+		}
+		if source != nil && !flags.Settings.HasZone(in.Config) {
+			zones, err := source.TimeZones(ctx, span.To)
+			if err != nil {
+				return 1, err
+			}
+			useExporterZone(&in.Config, zones, flags.WarnConfig)
 		}
 		if in.File != nil {
 			if err := in.File.Open(ctx); err != nil {
@@ -133,6 +143,20 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			}
 			return err
 		})
+	}
+}
+
+// useExporterZone sets the time zone if the exporters agree on it. Backfilled data has no zone, so the list can be empty.
+func useExporterZone(cfg *config.Config, zones []string, warn cli.WarnFunc) {
+	if len(zones) > 1 {
+		warn(fmt.Sprintf("the report uses the time zone %s, because Prometheus has exporters in several zones (%s); set --time.zone "+
+			"or --prometheus.selector", cfg.KPIs.Session.Location, strings.Join(zones, ", ")))
+		return
+	}
+	if len(zones) == 1 {
+		if err := cfg.SetDefault("time.zone", zones[0]); err != nil {
+			warn("ignoring the exporter's time zone: " + err.Error())
+		}
 	}
 }
 
