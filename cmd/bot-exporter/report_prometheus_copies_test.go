@@ -112,6 +112,26 @@ func TestReportCountsEachStreamOnceAtAnyTime(t *testing.T) {
 	assert.Contains(t, notes, `{replica="0"}, {replica="1"}`)
 }
 
+func TestReportCountsReplicasOnceInTheirFirstMinute(t *testing.T) {
+	proctest.Tool(t, "PROMETHEUS")
+	var page strings.Builder
+	noon := time.Date(2026, 3, 10, 12, 0, 0, 0, time.UTC).Unix()
+	for _, pod := range []string{"a", "b"} {
+		for second := int64(5); second <= 35; second += 5 {
+			fmt.Fprintf(&page, "bot_exporter_ready{pod=%q} 1 %d\n", pod, noon+second)
+			fmt.Fprintf(&page, "bot_exporter_first_event_timestamp_seconds{pod=%q} 5 %d\n", pod, noon+second)
+			fmt.Fprintf(&page, `bot_users_active{bot="shop",channel="web",window="1d",pod=%q} 7 %d`+"\n", pod, noon+second)
+			fmt.Fprintf(&page, `bot_messages_total{bot="shop",channel="web",sender="user",pod=%q} %d %d`+"\n", pod, min(second/10*20, 40), noon+second)
+		}
+	}
+	server := prometheusWith(t, page.String())
+	text, rows := runReport(t, "User messages", server, "--from=2026-03-10T12:00:00Z", "--to=2026-03-10T12:00:40Z")
+	require.NotEmpty(t, rows, text)
+	messages, err := strconv.ParseFloat(strings.Fields(rows[0])[0], 64)
+	require.NoError(t, err)
+	assert.InDelta(t, 40, messages, 15, "Prometheus extrapolates the 40 messages of each replica")
+}
+
 func TestReportSelectorKeepsOnlyTheAlertsOfItsInstallation(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	var page strings.Builder

@@ -30,8 +30,9 @@ func (p *Source) targets(ctx context.Context, s timetext.TimeRange) (list []*tar
 		return nil, err
 	}
 	found := map[string]*target{}
-	for from := s.From.Truncate(targetStep); from.Before(s.To); from = from.Add(chunk + targetStep) {
-		matrix, err := p.queryRange(ctx, text, v1.Range{Start: from, End: from.Add(min(chunk, s.To.Sub(from))), Step: targetStep})
+	end := s.To.Add(targetStep - time.Millisecond) // A target that is younger than one step appears only in the next step.
+	for from := s.From.Truncate(targetStep); from.Before(end); from = from.Add(chunk + targetStep) {
+		matrix, err := p.queryRange(ctx, text, v1.Range{Start: from, End: from.Add(min(chunk, end.Sub(from))), Step: targetStep})
 		if err != nil {
 			return nil, err
 		}
