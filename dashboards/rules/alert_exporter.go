@@ -119,12 +119,12 @@ func exporterAlerts() []alertSpec {
 		}),
 		singleRule("BotCountedTwice", Common{Severity: warning, For: 5 * minute}, countedTwice, Alert{
 			Summary: "Job {{ $labels.job }}: dashboards and alerts are adding up {{ $value }} replicas, so KPIs are too high.",
-			Description: "Several targets appear to count the same stream. To count each event once, " +
-				"add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.",
+			Description: "Several targets appear to count the same stream. " +
+				"Add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.",
 			Meaning: "KPIs are too high, because several targets count the same events and the rules and dashboards add " +
 				"up their values.",
 			Threshold: "targets of one installation and partition have the same first event, and differ in a label other than " +
-				"`instance`, `pod` and the `replica_labels`",
+				"`instance`, `pod` and `replica_labels`",
 		}),
 		singleRule("BotCountedAnew", Recent{
 			Common: Common{Severity: warning}, Lookback: day,
@@ -197,24 +197,11 @@ func exporterAlerts() []alertSpec {
 			Meaning:   "The exporter is not writing checkpoints, which save its counters and stream position to disk.",
 			Threshold: "the exporter last saved its counters to disk more than {above} ago",
 		}),
-		// BotReplicasDiverged fires if replicas report different hashes of their state for the same
-		// stream sequence number. Replicas reach that number at different times, so each exporter
-		// keeps its last 16 hashes exposed.
-		singleRule("BotReplicasDiverged", Common{Severity: warning}, func(sel selection, s Common) promql.Expr {
-			// The label basis identifies the stream, so replicas in other namespaces and clusters are comparable.
-			slot := append([]metric.Label{promql.Job}, self.Digest.Labels...)
-			digests := sel.scope.Of(self.Digest).Each()
-			sequences := sel.scope.Of(self.DigestSequence).Each()
-			differ := digests.Aggregate("stddev", slot...).Where(">", 0)
-			same := sequences.Aggregate("stddev", slot...).Where("==", 0)
-			return sequences.And(differ.And(same), slot...).Min(sel.perInstallation(self.Digest.Label("basis"))...)
-		}, Alert{
-			Summary: "Job {{ $labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.",
-			Description: "The replicas had different states after processing stream message {{ $value }}. " +
-				"Their states should be identical, because they use the same stream, configuration and pseudonymization " +
-				"key.",
-			Meaning:   "Two replicas processed the same messages with the same configuration, but got different results.",
-			Threshold: "replicas report different hashes of their state at the same position in the stream",
+		singleRule("BotReplicasDiverged", Common{Severity: warning, For: 5 * minute}, replicasDiverged, Alert{
+			Summary: "Job {{ $labels.job }}: replicas counted differently, so their KPIs may disagree.",
+			Description: "They differ at stream message {{ $value }}. If they read different streams, give them different jobs.",
+			Meaning:   "Two replicas got different results from the same messages, or do not read the same messages.",
+			Threshold: "replicas differ in their state at one stream position, or stay at different positions",
 		}),
 		singleRule("BotConfigReloadFailed", Common{Severity: warning, For: 5 * minute},
 			func(sel selection, s Common) promql.Expr { return sel.last(self.ConfigReloaded).Where("==", 0) }, Alert{
@@ -280,10 +267,12 @@ func receiverDown(sel selection, s Recent) {
 	// Receivers that run inside an exporter are excluded, because BotExporterDown covers them.
 	exporter := sel.scope.Of(self.Ready).EachOver("last_over_time", s.Lookback.window()).Aggregate("group", sel.perInstallation()...)
 	refused := sel.scope.Of(self.ReceiverRejected).Is(self.ReceiverRejected.Label("reason"), "not_stored")
+	grows := func(counter promql.Selector) promql.Expr {
+		return counter.EachOver("increase", scrapeGapTolerance.window()).Sum(sel.perInstallation()...).Where(">", 0)
+	}
 	sel.addAlert(Alert{
 		Expr: sel.disappearedJobs(received, s).Unless(exporter).
-			Or(refused.Increase(scrapeGapTolerance.window()).Sum(sel.perInstallation()...).Where(">", 0).
-				Unless(received.Increase(scrapeGapTolerance.window()).Sum(sel.perInstallation()...).Where(">", 0))),
+			Or(grows(refused).Unless(grows(received))),
 		Dashboard: []metric.Label{}, // link without a job filter, because the dashboard lists only exporter jobs
 		Summary: "The receiver of job {{ $labels.job }} is not accepting events: events that bots send over HTTP are " +
 			"missing from the KPIs.",
@@ -314,6 +303,25 @@ func countedTwice(sel selection, _ Common) promql.Expr {
 	}
 	firstEvents := sel.scope.Of(self.FirstEvent).LastOverTime(scrapeGapTolerance.window()).Where(">", 0)
 	return firstEvents.MostEqual(perStream...).Where(">", 1)
+}
+
+// replicasDiverged returns the stream position at which replicas disagree.
+func replicasDiverged(sel selection, _ Common) promql.Expr {
+	// Replicas reach a position at different times, so each exporter exposes its last 16 hashes. The label basis identifies
+	// the stream, so replicas in other namespaces and clusters are comparable.
+	slot := append([]metric.Label{promql.Job}, self.Digest.Labels...)
+	digests := sel.scope.Of(self.Digest).Each()
+	sequences := sel.scope.Of(self.DigestSequence).Each()
+	differ := digests.Aggregate("stddev", slot...).Where(">", 0)
+	same := sequences.Aggregate("stddev", slot...).Where("==", 0)
+	diverged := sequences.And(differ.And(same), slot...).Min(sel.perInstallation(self.Digest.Label("basis"))...)
+
+	// Exporters of different streams can look like replicas. No other alert would notice if one of them failed.
+	position := sel.scope.Of(self.AppliedSequence)
+	ready := sel.scope.Of(self.Ready).Each().Where("==", 1)
+	passed := position.EachOver("min_over_time", promql.For(10*time.Minute)).And(ready).Without("max", promql.Instance, promql.Pod)
+	behind := position.Each().And(ready).Without("min", promql.Instance, promql.Pod).Compare("<", passed)
+	return diverged.Or(behind.Min(sel.perInstallation()...))
 }
 
 // seriesMissing adds the rules of BotSeriesNearLimit, which warn that series will be or are missing from Prometheus.

@@ -89,6 +89,11 @@ func TestAlertsOnTargetsFireForTheRightNamespaces(t *testing.T) {
 		return fmt.Sprintf("bot_exporter_state_digest{%s,basis=%q} %dx40; bot_exporter_state_digest_sequence{%[1]s,basis=%[2]q} 9x40;",
 			labels, basis, hash)
 	}
+	reads := func(instance, ready, positions string) string {
+		return fmt.Sprintf("bot_exporter_ready{%s,instance=%q} %s; bot_exporter_applied_sequence{%[1]s,instance=%[2]q} %[4]s;",
+			a, instance, ready, positions)
+	}
+	busy := reads("0", "1x40", "500+9x40")
 	half := exporter(a+`,partition="0"`, 5, 2)
 	pair := exporter(a+`,replica="0"`, 5, 1) + exporter(a+`,replica="1"`, 5, 1)
 	for name, c := range map[string]struct {
@@ -103,6 +108,11 @@ func TestAlertsOnTargetsFireForTheRightNamespaces(t *testing.T) {
 		"smaller staging":    {"BotPartitionsMixed", "{}", half + exporter(b, 6, 1), nil},
 		"spread replicas":    {"BotReplicasDiverged", "{}", digest(a, "x", 1) + digest(b, "x", 2), []string{"a", "b"}},
 		"other basis":        {"BotReplicasDiverged", "{}", digest(a, "x", 1) + digest(b, "y", 2), nil},
+		"two streams":        {"BotReplicasDiverged", "{}", busy + reads("1", "1x40", "7+9x40"), []string{"a"}},
+		"later scrapes":      {"BotReplicasDiverged", "{}", busy + reads("1", "1x40", "508+9x40"), nil},
+		"catching up":        {"BotReplicasDiverged", "{}", busy + reads("1", "0x40", "7+9x40"), nil},
+		"new replica":        {"BotReplicasDiverged", "{}", busy + reads("1", "_x38 1x2", "_x38 850+9x2"), nil},
+		"replaced stream":    {"BotReplicasDiverged", "{}", reads("0", "1x40", "500x35 1+1x4") + reads("1", "1x40", "500x36 2+1x3"), nil},
 		"Prometheus pair":    {"BotCountedTwice", "{}", pair, []string{"a"}},
 		"partly merged pair": {"BotCountedTwice", "replica_labels: [instance]", pair, []string{"a"}},
 		"merged pair":        {"BotCountedTwice", "replica_labels: [replica]", pair, nil},

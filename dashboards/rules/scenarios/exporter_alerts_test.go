@@ -100,7 +100,7 @@ var exporterScenarios = []scenario{
 		condition: func(h randomHistory) bool { return h.value("age") > 300 },
 	},
 	{
-		rule: "BotReplicasDiverged", lasts: 3 * minute,
+		rule: "BotReplicasDiverged", lasts: 8 * minute,
 		inputs: inputs{
 			"first digest":    gauge(`bot_exporter_state_digest{basis="x",slot="1"}`, 1, 2),
 			"second digest":   gauge(`bot_exporter_state_digest{basis="x",slot="1",instance="b"}`, 1, 3),

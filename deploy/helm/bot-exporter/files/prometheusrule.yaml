@@ -1415,8 +1415,8 @@ spec:
             group by (cluster, namespace, job) (last_over_time(bot_exporter_receive_events_total[1d] offset 10m))
             unless count_over_time(group by (cluster, namespace, job) (bot_exporter_receive_events_total)[10m:1m]) > 3
             unless group by (cluster, namespace, job) (last_over_time(bot_exporter_ready[1d]))
-            or sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_exporter_receive_refused_total{reason="not_stored"}[5m]))) > 0
-            unless sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_exporter_receive_events_total[5m]))) > 0
+            or sum by (cluster, namespace, job) (increase(bot_exporter_receive_refused_total{reason="not_stored"}[5m])) > 0
+            unless sum by (cluster, namespace, job) (increase(bot_exporter_receive_events_total[5m])) > 0
           for: 5m
           labels:
             module: exporter
@@ -1504,7 +1504,7 @@ spec:
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMisplaced.md
-        # Fires if targets of one installation and partition have the same first event, and differ in a label other than `instance`, `pod` and the `replica_labels`.
+        # Fires if targets of one installation and partition have the same first event, and differ in a label other than `instance`, `pod` and `replica_labels`.
         - alert: BotCountedTwice
           expr: |-
             max by (cluster, namespace, job, partition) (
@@ -1517,8 +1517,7 @@ spec:
           annotations:
             summary: 'Job {{ $labels.job }}: dashboards and alerts are adding up {{ $value }} replicas, so KPIs are too high.'
             description: >-
-              Several targets appear to count the same stream. To count each event once, add the labels in which they differ to replica_labels, and regenerate the
-              rules and dashboards.
+              Several targets appear to count the same stream. Add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedTwice.md
@@ -1608,7 +1607,7 @@ spec:
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCheckpointStale.md
-        # Fires if replicas report different hashes of their state at the same position in the stream.
+        # Fires if replicas differ in their state at one stream position, or stay at different positions.
         - alert: BotReplicasDiverged
           expr: |-
             min by (cluster, namespace, job, basis) (
@@ -1618,14 +1617,18 @@ spec:
                 and stddev by (job, basis, slot) (bot_exporter_state_digest_sequence) == 0
               )
             )
+            or min by (cluster, namespace, job) (
+              min without (instance, pod) (bot_exporter_applied_sequence and bot_exporter_ready == 1)
+              < max without (instance, pod) (min_over_time(bot_exporter_applied_sequence[10m]) and bot_exporter_ready == 1)
+            )
+          for: 5m
           labels:
             module: exporter
             severity: warning
           annotations:
-            summary: 'Job {{ $labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.'
+            summary: 'Job {{ $labels.job }}: replicas counted differently, so their KPIs may disagree.'
             description: >-
-              The replicas had different states after processing stream message {{ $value }}. Their states should be identical, because they use the same stream,
-              configuration and pseudonymization key.
+              They differ at stream message {{ $value }}. If they read different streams, give them different jobs.
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReplicasDiverged.md
