@@ -67,6 +67,8 @@ type mappingJSON struct {
 	Types    []typeTally     `json:"types"`
 	Subjects []*subjectTally `json:"subjects"`
 	Skipped  int             `json:"events_of_unknown_chats"`
+
+	PossiblyRejected int `json:"possibly_rejected,omitzero"` // part of Skipped
 }
 
 type totalsJSON struct {
@@ -177,7 +179,7 @@ func (c *checker) summaryJSON(failure error) summaryJSON {
 	s.Outcomes, s.Problems = c.results()
 	s.Problems = append(s.Problems, c.clock.Warnings()...)
 	if t := c.trial; t != nil {
-		s.Mapping = &mappingJSON{t.messages, t.types, t.sortedSubjects(), c.skippedEvents()}
+		s.Mapping = &mappingJSON{t.messages, t.types, t.sortedSubjects(), c.skippedEvents(), c.undecidedEvents()}
 	}
 	for i := range c.services {
 		r := &c.services[i]

@@ -24,6 +24,14 @@ const maxLoneFollowUps = 10
 // maxLateShare is how many late chats an input may have for each known chat.
 const maxLateShare = 0.05
 
+// undecidedEvents returns the number of events for which the stream does not show whether the exporter rejects them.
+func (c *checker) undecidedEvents() int {
+	if c.trial == nil {
+		return 0
+	}
+	return c.trial.unknown.undecided
+}
+
 func (c *checker) hasPending() bool {
 	return c.trial != nil && len(c.trial.unknown.pending) > 0
 }
@@ -76,16 +84,17 @@ func (p *pendingRejection) key() eventKey {
 	return eventKey{where, p.chat, p.kind}
 }
 
-// certainRejections returns the skipped events that the exporter rejects, because it has no earlier event of their chats either.
-func (c *checker) certainRejections(isStream bool, retention time.Duration) map[eventKey]bool {
+// findRejections returns the skipped events that an exporter rejects if it reads only this input. The value is true if older messages
+// cannot change that.
+func (c *checker) findRejections(isStream bool, retention time.Duration) map[eventKey]bool {
 	u := &c.trial.unknown
 	areNamedLate := u.chatsAreNamedLate() && !u.isMostlyUnsorted()
 	lost := map[eventKey]bool{}
 	for _, p := range u.pending {
 		isForgotten := isStream && u.timelines[p.chat].appearedAt > retention
 		startsLater := areNamedLate && u.isKnown[p.chat]
-		if !p.isStray && (u.isWhole || isForgotten || startsLater) {
-			lost[p.key()] = true
+		if !p.isStray {
+			lost[p.key()] = u.isWhole || isForgotten || startsLater
 		}
 	}
 	return lost
@@ -151,7 +160,7 @@ func (c *checker) rejectPending() {
 	lacksChats := !evidence.trial.unknown.hasChat && !evidence.hasOnlyFewFollowUps()
 	retention := c.kpis.Session.OriginRetention()
 	isNew, isSuspect := evidence.classifyChats(retention)
-	isLost := evidence.certainRejections(c.longer != nil, retention)
+	rejections := evidence.findRejections(c.longer != nil, retention)
 	u := &c.trial.unknown
 	for _, p := range u.pending {
 		isLate := c.isLate(&p) || isSuspect[p.chat] && p.kind == event.MessageUser
@@ -159,7 +168,11 @@ func (c *checker) rejectPending() {
 			u.late[p.chat] = true
 			u.suspectsLate = u.suspectsLate || isNew[p.chat] || isSuspect[p.chat]
 		}
-		if !lacksChats && !isNew[p.chat] && !isLost[p.key()] {
+		isCertain, isPossible := rejections[p.key()]
+		if !lacksChats && !isNew[p.chat] && !isCertain {
+			if isPossible && c.longer != nil {
+				u.undecided++
+			}
 			continue
 		}
 		u.unskip(p.kind)

@@ -271,6 +271,15 @@ func TestWholeStreamExcusesNoEventThatTheExporterRejects(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, js.PurgeStream("TEAM", &nats.StreamPurgeRequest{Sequence: 2}, nats.Context(t.Context())))
 	require.Contains(t, transcript(t, "", source+flags+" --last=3", ""), "left out", "the chat can have begun in a deleted message")
+
+	// Neither the help desk's request nor the first chat, whose other messages are complete, can be rejected.
+	for args, want := range map[string]string{
+		"":               ", 0 to 4 rejected, 0 hints; left out 5 events of unknown chats\nexit code 0",
+		" --last=3":      ", 0 to 2 rejected, 0 hints; left out 3 events of unknown chats\nexit code 0",
+		" --format=json": `"possibly_rejected": ?4\b`,
+	} {
+		require.Regexp(t, want, transcript(t, "", source+flags+args, ""))
+	}
 }
 
 func TestEventsBeforeTheStartOfMostChatsAreRejected(t *testing.T) {
