@@ -1,25 +1,38 @@
 // Code snippets for Botpress Studio. Copy each snippet into the hook or card given in the comment above it.
 
 // Copy this function above every snippet. In the URL, replace bridge.example with the bridge's address, and shop with the
-// bot name to show on the dashboards. It gives up after 5 seconds and never throws, so that the bot still replies.
-async function send(fields) {
-  const body = { ...fields, conversationId: event.conversationId, userId: event.userId, integration: event.integration }
+// bot name to show on the dashboards. It retries for at most retrySeconds, and leaves unsent events in the session for the
+// conversation's next hook.
+async function send(fields, retrySeconds = 0) {
+  const session = event.state?.session ?? {}
+  const maxAge = 50 * 60 * 1000 // keeps retries within the exporter's dedup.window
+  const maxEvents = 100 // Botpress limits the size of the session
+  const unsent = (session.unsentEvents ?? []).filter((e) => Date.now() - e.time < maxAge)
+  if (fields) {
+    const body = { ...fields, conversationId: event.conversationId, userId: event.userId, integration: event.integration }
+    unsent.push({ json: JSON.stringify(body), time: Date.now() })
+  }
+  session.unsentEvents = unsent.slice(-maxEvents)
+
   const headers = { Authorization: 'Bearer ' + env.BRIDGE_TOKEN }
-  const deadline = Date.now() + 5000
-  for (let pause = 250; ; pause *= 2) {
+  const turnEnd = new Date(event.createdOn ?? Date.now()).getTime() + 50000 // Botpress aborts a turn after 60 seconds
+  const deadline = Math.max(Math.min(Date.now() + retrySeconds * 1000, turnEnd), Date.now() + 1000)
+  while (session.unsentEvents.length > 0 && Date.now() < deadline) {
+    const { json } = session.unsentEvents[0]
     try {
       const timeout = Math.max(deadline - Date.now(), 1)
-      await axios.post('https://bridge.example/shop', body, { headers, timeout })
-      return
+      await axios.post('https://bridge.example/shop', JSON.parse(json), { headers, timeout })
     } catch (error) {
+      console.error('failed to send event to the bridge: ' + error.message)
       const status = error.response?.status
       const isPermanent = status < 500 && ![408, 429].includes(status)
-      if (isPermanent || Date.now() + pause >= deadline) {
-        console.error('failed to send event to the bridge: ' + error.message)
-        return
+      if (!isPermanent) {
+        if (retrySeconds === 0) return
+        await new Promise((resolve) => setTimeout(resolve, 1000))
+        continue
       }
     }
-    await new Promise((resolve) => setTimeout(resolve, pause))
+    session.unsentEvents = session.unsentEvents.filter((e) => e.json !== json)
   }
 }
 
@@ -29,13 +42,14 @@ const { value, text } = event.payload ?? {}
 await send({ id: said.id, type: said.type, direction: said.direction, createdOn: said.createdOn, button: value && text })
 
 // Reports the end of a chat. Copy this into the "After Conversation End" hook.
-// To report handover requests, also copy it into an "Execute Code" card before the HITL (human in the loop) node.
-// In that copy, change the type from 'conversation:ended' to 'hitl:startHitl'.
-await send({ id: event.id, type: 'conversation:ended', createdOn: new Date() })
+await send({ id: event.id, type: 'conversation:ended', createdOn: new Date() }, 50)
 
-// Reports LLM calls. Copy this into the "After Turn End" hook.
+// Reports LLM calls, and retries the turn's unsent events while the user reads the reply. Copy this into the "After Turn End" hook.
 const usages = (metadata.tokens?.usages ?? []).filter((u) => !u.cached).map(({ count, spend, duration }) => ({ count, spend, duration }))
-if (usages.length) await send({ id: event.id, type: 'turn:ended', createdOn: new Date(), usages })
+await send(usages.length ? { id: event.id, type: 'turn:ended', createdOn: new Date(), usages } : null, 15)
+
+// Reports a handover request. Copy this into an "Execute Code" card before the HITL (human in the loop) node.
+await send({ id: event.id, type: 'hitl:startHitl', createdOn: new Date() })
 
 // Reports when a human agent accepted the handover and sent messages. It works with any help desk.
 // Copy this into an "Execute Code" card after the HITL node.
