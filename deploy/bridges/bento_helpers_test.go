@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync"
 	"testing"
 	"time"
 
@@ -38,11 +39,19 @@ func read(t *testing.T, path string) []byte {
 // process.
 func freeAddress(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp", proctest.Loopback()+":0")
-	require.NoError(t, err)
-	defer l.Close()
-	return l.Addr().String()
+	for {
+		l, err := net.Listen("tcp", proctest.Loopback()+":0")
+		require.NoError(t, err)
+		require.NoError(t, l.Close())
+		address := l.Addr().String()
+		if _, isTaken := takenAddresses.LoadOrStore(address, true); !isTaken {
+			return address
+		}
+	}
 }
+
+// takenAddresses holds the results of freeAddress, because the kernel can choose a port again until a program listens on it.
+var takenAddresses sync.Map
 
 // broker is a NATS server with the stream that deploy/nats/stream.json defines.
 type broker struct {

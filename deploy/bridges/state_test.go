@@ -74,22 +74,42 @@ func TestRestartsChangeNoEvent(t *testing.T) {
 	}
 }
 
+// visitorMessage returns Twilio's request for a message in a web chat.
+func visitorMessage(conversation string, index int) []byte {
+	return fmt.Appendf(nil, `[{"type": "com.twilio.conversations.message.added", "id": "%[1]s-%[2]d",
+		"data": {"ConversationSid": %[1]q, "Author": "visitor", "Index": %[2]d}}]`, conversation, index)
+}
+
+func TestStateIsSavedDuringAndAfterAShortOutage(t *testing.T) {
+	t.Parallel()
+	b := startBroker(t)
+	run := platformNamed(t, "twilio").run(t, b)
+	run.send(visitorMessage("before", 0))
+
+	b.Kill()
+	var sender sync.WaitGroup
+	sender.Go(func() { sendWithRetries(t, run, visitorMessage("before", 1), new(atomic.Int64)) })
+	run.Until("a write has failed", func() bool { return strings.Contains(run.Out.String(), "NATS bucket") })
+	b.endOutage(t)
+	sender.Wait()
+	sendWithRetries(t, run, visitorMessage("after", 0), new(atomic.Int64))
+
+	assert.Equal(t, 2, b.count(t, "KV_bot_bridges"))
+	assert.NotContains(t, run.Out.String(), bucketWarning)
+}
+
 func TestRestartedBridgeWaitsForTheStateDuringAShortOutage(t *testing.T) {
 	t.Parallel()
 	b := startBroker(t)
 	run := platformNamed(t, "twilio").run(t, b)
-	message := func(conversation string, index int) []byte {
-		return fmt.Appendf(nil, `[{"type": "com.twilio.conversations.message.added", "id": "%[1]s-%[2]d",
-			"data": {"ConversationSid": %[1]q, "Author": "visitor", "Index": %[2]d}}]`, conversation, index)
-	}
-	run.send(message("old", 0))
+	run.send(visitorMessage("old", 0))
 	run.Kill()
 	run.start(t)
-	run.send(message("new", 0))
+	run.send(visitorMessage("new", 0))
 
 	b.Kill()
 	var sender sync.WaitGroup
-	sender.Go(func() { sendWithRetries(t, run, message("old", 10), new(atomic.Int64)) })
+	sender.Go(func() { sendWithRetries(t, run, visitorMessage("old", 10), new(atomic.Int64)) })
 	run.Until("the bridge retries", func() bool { return strings.Contains(run.Out.String(), "bot_bridges; retrying") })
 	b.endOutage(t)
 	sender.Wait()
