@@ -111,6 +111,38 @@ func TestBusyBridgeRestartsOnceAndWaitsForNATS(t *testing.T) {
 	assert.Equal(t, run.accepted(), status, answer)
 }
 
+// Chatwoot does not retry, so its bridge must not depend on the delayed restarts of Docker and Kubernetes.
+func TestContainerCommandsWaitForNATS(t *testing.T) {
+	t.Parallel()
+	for file, pattern := range map[string]string{
+		"chatwoot/README.md":        `-c '(until /bento .*)'`,
+		"../kubernetes/bridge.yaml": `(?s)- \|\n(.*?exec /bento "\$@")`,
+	} {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			t.Parallel()
+			match := regexp.MustCompile(pattern).FindSubmatch(read(t, file))
+			require.NotNil(t, match)
+			const config = "chatwoot/chatwoot.yaml"
+			script := strings.NewReplacer("/bento.yaml", config, "/bento", proctest.Tool(t, "BENTO")).Replace(string(match[1]))
+			b := startBroker(t)
+			b.Kill()
+			address := freeAddress(t)
+			chatwoot := platformNamed(t, "chatwoot")
+			cmd := exec.Command("sh", "-c", script, "sh", "-c", config)
+			cmd.Env = append([]string{"PATH=" + os.Getenv("PATH"), "NATS_URL=" + b.URL(), "BRIDGE_ADDRESS=" + address}, chatwoot.env...)
+			run := &bento{Process: proctest.Start(t, cmd), platform: chatwoot, url: "http://" + address + chatwoot.path}
+			run.Until("two starts have failed", func() bool { return strings.Count(run.Out.String(), "no servers available") >= 2 })
+
+			b.endOutage(t)
+			run.Until("the bridge stores an event", func() bool {
+				status, _ := run.send([]byte("becomes a dead letter"))
+				return status == run.accepted()
+			})
+			assert.Equal(t, 1, b.count(t, "BOT_EVENTS"))
+		})
+	}
+}
+
 func TestNATSBridgeCountsStreamExactlyAfterLongOutage(t *testing.T) {
 	t.Parallel()
 	for name, idle := range map[string]bool{"idle": true, "busy": false} {

@@ -24,8 +24,18 @@ spec:
       containers:
         - name: bento
           image: ghcr.io/warpstreamlabs/bento:1.16.2   # The tested release. Replace it with the newest release.
+          # A bridge with state cannot start without NATS. The loop waits for NATS, because Kubernetes would delay a restart by
+          # up to 5 minutes.
+          command:
+            - sh
+            - -c
+            - |
+              trap exit TERM
+              until /bento "$@" --set http.enabled=false --set input.type=stdin --set output.type=drop; do sleep 1; done
+              exec /bento "$@"
+            - sh
           args: [-c, /etc/bot-exporter/bridge/bento.yaml, --set, http.enabled=true]
-          # To read from core NATS, use an image that also contains the nats command, and uncomment these lines.
+          # To read from core NATS, use an image that also contains the nats command, and replace the command with these lines.
           # --wait restarts an idle pipe, because nats sub 0.3 keeps running after it has given up reconnecting. Keep it above
           # 10 minutes, or Kubernetes delays the restarts.
           # command:
@@ -41,6 +51,11 @@ spec:
           ports:
             - {name: http, containerPort: 8080, protocol: TCP}
             - {name: api, containerPort: 4195, protocol: TCP}
+          startupProbe:
+            httpGet: {path: /ping, port: api}
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 1000000   # Never interrupt the wait for NATS.
           # No probe detects a lost connection to NATS. The bridge exits instead, and Kubernetes restarts it.
           livenessProbe:
             httpGet: {path: /ping, port: api}

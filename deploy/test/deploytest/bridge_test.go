@@ -54,14 +54,18 @@ func TestBridgeDeploymentPassesItsProbes(t *testing.T) {
 	require.NoError(t, err)
 
 	api := proctest.Loopback() + ":4195"
-	args := []string{"--set", "http.address=" + api}
+	var args []string
+	for _, arg := range list(at(container, "command")) {
+		args = append(args, strings.ReplaceAll(arg.(string), "/bento", bento))
+	}
+	args = append(args, "--set", "http.address="+api)
 	for _, arg := range list(at(container, "args")) {
 		args = append(args, strings.Replace(arg.(string), "/etc/bot-exporter/bridge/bento.yaml", deploy+"/bridges/nats/nats.yaml", 1))
 	}
-	cmd := exec.Command(bento, args...)
+	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Env = []string{"NATS_URL=" + nc.ConnectedUrl(), "BRIDGE_STREAM=SUPPORT"}
 	bridge := proctest.Start(t, cmd)
-	for _, probe := range []string{"livenessProbe", "readinessProbe"} {
+	for _, probe := range []string{"startupProbe", "livenessProbe", "readinessProbe"} {
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+api+at(container, probe, "httpGet", "path").(string), http.NoBody)
 		require.NoError(t, err)
 		bridge.Until(probe+" succeeds", func() bool {
