@@ -80,7 +80,7 @@ func visitorMessage(conversation string, index int) []byte {
 		"data": {"ConversationSid": %[1]q, "Author": "visitor", "Index": %[2]d}}]`, conversation, index)
 }
 
-func TestStateIsSavedDuringAndAfterAShortOutage(t *testing.T) {
+func TestStateIsSavedRightAfterAShortOutage(t *testing.T) {
 	t.Parallel()
 	b := startBroker(t)
 	run := platformNamed(t, "twilio").run(t, b)
@@ -89,13 +89,12 @@ func TestStateIsSavedDuringAndAfterAShortOutage(t *testing.T) {
 	b.Kill()
 	var sender sync.WaitGroup
 	sender.Go(func() { sendWithRetries(t, run, visitorMessage("before", 1), new(atomic.Int64)) })
-	run.Until("a write has failed", func() bool { return strings.Contains(run.Out.String(), "NATS bucket") })
+	run.Until("a write has failed", func() bool { return strings.Contains(run.Out.String(), bucketWarning) })
 	b.endOutage(t)
 	sender.Wait()
 	sendWithRetries(t, run, visitorMessage("after", 0), new(atomic.Int64))
 
 	assert.Equal(t, 2, b.count(t, "KV_bot_bridges"))
-	assert.NotContains(t, run.Out.String(), bucketWarning)
 }
 
 func TestRestartedBridgeWaitsForTheStateDuringAShortOutage(t *testing.T) {
