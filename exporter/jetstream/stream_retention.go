@@ -19,6 +19,8 @@ type Retention struct {
 	js     jetstream.JetStream
 	stream jetstream.Stream
 	info   *jetstream.StreamInfo
+
+	isDropping bool // whether the stream still has the size limit of DropOldest, which info omits
 }
 
 // LookUpRetention reads the retention of a stream. It returns stream.ErrNoStream if the stream does
@@ -40,7 +42,9 @@ func LookUpRetention(ctx context.Context, nc *nats.Conn, api API, name string) (
 	if err != nil {
 		return Retention{}, fmt.Errorf("failed to look up stream %s: %w", name, err)
 	}
-	return Retention{js, s, s.CachedInfo()}, nil
+	info := s.CachedInfo()
+	isDropping := restoreOwnMaxBytes(&info.Config)
+	return Retention{js, s, info, isDropping}, nil
 }
 
 // MaxAge returns how long the stream keeps messages, or 0 if there is no limit.

@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
@@ -16,24 +17,27 @@ const (
 	dropRatio       = 0.9
 )
 
+// blockSize is the unit in which NATS frees disk space. A drop deletes at least one block, and keeps at least one.
+const blockSize = 8 * megabyte
+
 // sizeToKeep returns the size to which a stream must shrink to make room, or 0 if that is not needed or would not help.
-// A drop deletes at least one block, and keeps at least one.
 func sizeToKeep(u embedded.Usage, streamName string) int64 {
 	current := u.Streams[streamName]
 	otherStreams := u.Used - current
-	if u.Ratio() <= dropRatio || current <= embedded.BlockSize {
+	if u.Ratio() <= dropRatio || current <= blockSize {
 		return 0
 	}
 	size := int64(nearlyFullRatio*float64(u.Limit)) - otherStreams
-	size = min(size, current-embedded.BlockSize)
-	return max(size, embedded.BlockSize)
+	size = min(size, current-blockSize)
+	return max(size, blockSize)
 }
 
 // keepRoom keeps the embedded server from running out of storage. It returns when ctx is canceled.
 func (c *limitChanger) keepRoom(ctx context.Context, eng *engine.Engine, before embedded.Usage) {
 	var failure jetstream.Failure
 	wait := minLimitRetry
-	isInUse := false // A start alone deletes nothing.
+	isInUse := false      // A start alone deletes nothing.
+	mayBeDropping := true // The previous process may have stopped in the middle of a drop.
 	for {
 		select {
 		case <-ctx.Done():
@@ -45,9 +49,13 @@ func (c *limitChanger) keepRoom(ctx context.Context, eng *engine.Engine, before 
 		before = u
 		size := sizeToKeep(u, c.source.Stream)
 		var err error
-		if size > 0 && isInUse && eng.Status().ServesKPIs() { // Until then, the checkpoint may describe other messages.
+		switch {
+		case size > 0 && isInUse && eng.Status().ServesKPIs(): // Until then, the checkpoint may describe other messages.
 			err = c.dropOldest(ctx, eng, size)
+		case mayBeDropping:
+			err = c.edit(ctx, func(r jetstream.Retention) error { return r.FinishDrop(ctx) })
 		}
+		mayBeDropping = err != nil
 		wait = min(2*wait, maxLimitRetry)
 		if err == nil {
 			wait = minLimitRetry
@@ -61,15 +69,12 @@ func (c *limitChanger) keepRoom(ctx context.Context, eng *engine.Engine, before 
 func (c *limitChanger) dropOldest(ctx context.Context, eng *engine.Engine, size int64) error {
 	c.broker.ReleaseReserve()
 	saved, _ := eng.SaveCheckpoint() // The engine logs a failure, and the previous checkpoint may cover enough.
-	return c.edit(ctx, func(r jetstream.Retention) error {
-		if err := r.CheckDrop(saved); err != nil {
-			return err
-		}
-		if err := c.broker.DropOldest(ctx, c.source.Stream, size, saved.Seq); err != nil {
-			return err
-		}
-		kept := c.usage().Streams[c.source.Stream]
-		c.log.Info("dropped the oldest counted events from the stream, because the disk is nearly full", "kept", formatSize(kept))
-		return nil
-	})
+	err := c.edit(ctx, func(r jetstream.Retention) error { return r.DropOldest(ctx, size, saved) })
+	switch {
+	case err == nil:
+		c.log.Info("dropped the oldest counted events from the stream, because the disk is nearly full", "kept", formatSize(size))
+	case !errors.Is(err, jetstream.ErrUnsavedMessages):
+		c.broker.ResumeWrites(ctx)
+	}
+	return err
 }

@@ -1,12 +1,29 @@
 package daemon
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
+
+func TestStartRemovesTheSizeLimitOfAnInterruptedDrop(t *testing.T) {
+	d := parseEmbedded(t, t.TempDir())
+	urls := make(chan string, 1)
+	d.onBroker = func(server *embedded.Server) error {
+		urls <- server.URL()
+		settings := *d.source.Create
+		settings.MaxBytes = blockSize
+		settings.Metadata = map[string]string{"bot_exporter_own_max_bytes": "-1"}
+		return server.Restore(t.Context(), settings.Config(), slices.Values([]embedded.Message{}))
+	}
+	d.start(t)
+	_, js := connect(t, <-urls)
+	proctest.Until(t, "the limit is removed", func() bool { return streamInfo(t, js, d.source.Stream).Config.MaxBytes == -1 }, nil)
+}
 
 func TestStreamShrinksOnlyIfThatMakesRoom(t *testing.T) {
 	for name, c := range map[string]struct{ events, spans, want int64 }{ // in MB of 100

@@ -38,6 +38,10 @@ func (e *Server) supervise(ctx context.Context, c *Config) {
 	}
 }
 
+// ResumeWrites restarts the server if it has stopped writing, even if the disk is full. Such a server stores a stream's lower
+// limit, but deletes the messages only at its next start.
+func (e *Server) ResumeWrites(ctx context.Context) { e.restartIfNeeded(ctx, e.config, true) }
+
 func (e *Server) restartIfNeeded(ctx context.Context, c *Config, evenIfFull bool) {
 	e.restarting.Lock()
 	defer e.restarting.Unlock()
@@ -52,13 +56,8 @@ func (e *Server) restartIfNeeded(ctx context.Context, c *Config, evenIfFull bool
 	default:
 		return
 	}
-	e.restart(ctx, c, reason)
-}
-
-// restart replaces the NATS server. The caller must hold e.restarting.
-func (e *Server) restart(ctx context.Context, c *Config, reason string) {
 	e.log.Warn("embedded NATS server is not storing messages; restarting it", "reason", reason)
-	shutdown(e.NATS())
+	shutdown(s)
 	opts, err := c.options()
 	if err == nil {
 		err = e.run(ctx, opts)
