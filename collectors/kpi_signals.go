@@ -154,7 +154,8 @@ func onlyInEvents(name string, c Count) Signal { return signal(name, c).hasDefau
 
 // fallbackMarks returns the signal for series that are meaningless unless the input marks fallbacks.
 func fallbackMarks(c Count) Signal {
-	return Signal{Name: "fallbacks", Evidence: All(Fallbacks), series: c.Series}.reveals(AspectFallback).inColumn("fallback", "intent")
+	return Signal{Name: "fallbacks", Evidence: fallbackSignal.Evidence, series: c.Series}.
+		reveals(AspectFallback).inColumn("fallback", "intent")
 }
 
 // wholeChats returns the signal for series that are meaningless unless a chat can have several questions.

@@ -55,6 +55,7 @@ var notReported = map[*metric.Def]string{
 	Feedback: "reports use the current ratings", FeedbackChanges: "reports use the current ratings",
 	CSATChanges: "reports use the current ratings", Questions: "reports show unanswered users as abandoned chats",
 	ResponsesUntimed: "reports have no count of responses", UserIDs: "only decides whether the returning rate is known",
+	NonFallbacks: "only decides whether the fallback rate is known",
 }
 
 func TestEveryCounterIsReported(t *testing.T) {

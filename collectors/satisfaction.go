@@ -65,8 +65,9 @@ var (
 		"Number of chats for which a customer satisfaction (CSAT) survey was shown to the user.",
 		All(CSATOffered))
 	ResponseRate = Ratio("Survey response rate",
-		"Percentage of customer satisfaction (CSAT) surveys that users answered.",
-		All(CSATScore), All(CSATOffered)).formerly("Response rate of surveys").lowIsBad().
+		"Percentage of customer satisfaction (CSAT) surveys that users answered. It is unknown if there are clearly more ratings than "+
+			"surveys, because some surveys were then not reported.",
+		All(CSATScore), All(CSATOffered)).formerly("Response rate of surveys").lowIsBad().bounded(0, 1).unknownAbove(1.1).
 		requires(&surveySignal, &voteSignal).perChat(csatVotes, surveys)
 
 	allVotes = NetChange(CSATVotes).withLegacy(All(CSATScore))

@@ -50,6 +50,7 @@ func TestQueriesAreShort(t *testing.T) {
 	const perOpenChats = 110    // the containment rate waits for the open chats of a new bot
 	const perLateAnswers = 130  // a count of missed handovers subtracts the late answers
 	const perUntimed = 130      // a count of replies adds the replies without a time
+	const perNonFallbacks = 65  // the filter of the fallback rate reads a second counter
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		if strings.Contains(where, "/Firing alerts/") { // most of this query finds the likely cause, and the time range of each link
 			assert.LessOrEqual(t, queryLength(q.Expr), 1629, where)
@@ -87,6 +88,7 @@ func TestQueriesAreShort(t *testing.T) {
 		limit += perLateAnswers * strings.Count(value, "bot_handover_late_total")
 		limit += perSenderFilter * strings.Count(value, " on (bot, channel) ")
 		limit += perUntimed * strings.Count(value, "_untimed_total")
+		limit += perNonFallbacks * strings.Count(value, collectors.NonFallbacks.Name)
 		limit += perOpenChats * strings.Count(value, "delta(bot_chats_open")
 		assert.LessOrEqual(t, queryLength(value), limit, where)
 	})
@@ -192,7 +194,7 @@ var notShown = map[string]string{
 	"the lag covers it":                  "bot_exporter_applied_sequence bot_exporter_replay_remaining_messages bot_exporter_replay_rate bot_exporter_stream_origin_lag_messages",
 	"the checkpoint age covers it": "bot_exporter_checkpoint_duration_seconds bot_exporter_checkpoint_size_bytes bot_exporter_checkpoint_failures_total " +
 		"bot_exporter_checkpoint_rejected_total bot_exporter_mark_failures_total",
-	"it only hides unknown rates": collectors.UserIDs.Name,
+	"it only hides unknown rates": collectors.UserIDs.Name + " " + collectors.NonFallbacks.Name,
 	"the cost includes it":        "bot_llm_cache_write_tokens_total bot_llm_reasoning_tokens_total",
 	"not actionable": "bot_chats_open bot_events_waiting bot_exporter_stream_epoch bot_exporter_redelivered_messages_total bot_exporter_config_last_reload_success_timestamp_seconds " +
 		"bot_exporter_fold_duration_seconds bot_exporter_scrape_duration_seconds bot_events_clock_doubted_total",

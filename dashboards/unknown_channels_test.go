@@ -43,12 +43,20 @@ func TestKPIsLeaveOutOnlyTheChannelsThatLackTheirEvents(t *testing.T) {
 		`bot_handover_wait_seconds_count{bot="shop",channel="sms"} 0`, `bot_handover_unanswered_total{bot="shop",channel="sms"} 0+1`,
 		`bot_handover_untimed_total{bot="shop",channel="sms",by="message"} 0+5`,
 	}
+	// The channel "sms" never sends the field fallback, and an earlier release counted "app".
+	fallbacks := []string{
+		`bot_messages_total{bot="shop",channel="web",sender="bot"} 0+90`, `bot_fallbacks_total{bot="shop",channel="web"} 0`,
+		`bot_messages_total{bot="shop",channel="app",sender="bot"} 0+10`, `bot_fallbacks_total{bot="shop",channel="app"} 0+2`,
+		`bot_messages_total{bot="shop",channel="sms",sender="bot"} 0+50`, `bot_fallbacks_total{bot="shop",channel="sms"} 0`,
+		`bot_non_fallbacks_total{bot="shop",channel="web"} 0+90`, `bot_non_fallbacks_total{bot="shop",channel="sms"} 0`,
+	}
 	for name, c := range map[string]struct {
 		kpi    collectors.KPI
 		series []string
 		want   float64
 	}{
 		"survey response rate": {collectors.ResponseRate, surveysByChannel, 0.8},
+		"fallback rate":        {collectors.FallbackRate, fallbacks, 0.02},
 		"missed handover rate": {collectors.UnansweredRequests, desks, 0.125},
 		"service level":        {collectors.ServiceLevel, desks, 1},
 		"returning rate": {collectors.ReturningRate, append(append(users("app", "40"), users("web", "0")...),
@@ -65,6 +73,18 @@ func TestKPIsLeaveOutOnlyTheChannelsThatLackTheirEvents(t *testing.T) {
 			assert.InDelta(t, c.want, result[0].F, 1e-9)
 		})
 	}
+}
+
+func TestSurveyResponseRateNeverExceeds100Percent(t *testing.T) {
+	h, end := loadHourly(t,
+		`bot_csat_offered_total{bot="shop",channel="web"} 0+10`, `bot_csat_score_count{bot="shop",channel="web"} 0+20`,
+		`bot_csat_offered_total{bot="shop",channel="app"} 0+20`, `bot_csat_score_count{bot="shop",channel="app"} 0+21`)
+	query, err := promql.Scope{HideUnknown: true}.KPI(collectors.ResponseRate, "1d", "", metric.Channel).PromQL()
+	require.NoError(t, err)
+	result := h.At(t, query, end)
+	require.Len(t, result, 1)
+	assert.Equal(t, "app", result[0].Metric.Get("channel"))
+	assert.InDelta(t, 1, result[0].F, 1e-9)
 }
 
 func TestReportQueryLeavesOutExcludedChannels(t *testing.T) {

@@ -159,9 +159,9 @@ func TestListContinuesAtItsPosition(t *testing.T) {
 		restarted[name].Ready()
 	}
 	uninterrupted := team.readers(threeStreams).serve()
-	accepted := uninterrupted.value("bot_handover_wait_seconds_count")
+	accepted := uninterrupted.acceptedHandovers()
 	awaitNewChat := func(d *serverProcess) {
-		d.Until("the new chat is counted", func() bool { return d.value("bot_handover_wait_seconds_count") > accepted })
+		d.Until("the new chat is counted", func() bool { return d.acceptedHandovers() > accepted })
 	}
 	team.publishHandover("new")
 	awaitNewChat(uninterrupted)

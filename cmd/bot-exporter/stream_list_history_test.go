@@ -132,7 +132,7 @@ func TestAddingAYoungStreamLaterKeepsTheLongerHistory(t *testing.T) {
 	figures, _, _ := strings.Cut(d.page(oldWeek), "Warnings,")
 	assert.Equal(t, before, figures)
 	team.publishHandover("new")
-	d.Until("the help desk's new message is counted", func() bool { return d.value("bot_handover_wait_seconds_count") == 1 })
+	d.Until("the help desk's new message is counted", func() bool { return d.acceptedHandovers() == 1 })
 	after := d.page(oldWeek)
 	assert.Contains(t, after, chatsOfAWeek)
 	assert.Contains(t, after, "Stream DESK was not counted before")
@@ -146,6 +146,11 @@ func (n *teamNATS) state(name string) jetstream.StreamState {
 	s, err := n.js.Stream(n.t.Context(), name)
 	require.NoError(n.t, err)
 	return s.CachedInfo().State
+}
+
+// acceptedHandovers includes the requests without a wait time, because publishHandover may take less than a millisecond.
+func (d *serverProcess) acceptedHandovers() float64 {
+	return d.value("bot_handover_wait_seconds_count") + d.value("bot_handover_untimed_total")
 }
 
 // publishHandover publishes a chat that a human agent accepts.

@@ -48,7 +48,7 @@ type Event struct {
 	// AwaitsOperator extends the idle timeout of the chat like a takeover request, but counts no request. It is set only for the
 	// messages of chat logs. It is not part of the event schema, so bots cannot send it.
 	AwaitsOperator bool
-	// Untimed marks an answer or a CSAT rating whose own time a chat log does not record. Such an answer has no response time, and
+	// Untimed marks an answer or a CSAT rating whose own time a file does not record. Such an answer has no response time or wait, and
 	// such a rating does not make the user's last message a typed rating. It is not part of the schema either.
 	Untimed bool
 

@@ -39,16 +39,33 @@ func (t *State) assumeAnonymous(f *Fact, c *chat) table.Key {
 	return user
 }
 
-// isStale reports whether a person is anonymous, and is too old for any rolling window or repeat contact, and for an open chat.
+// markIfChatID lets a new user expire like an anonymous user if the event gives the chat's ID as the user's ID.
+func (t *State) markIfChatID(f *Fact, user table.Key) {
+	if f.User != f.Chat || t.chats.userSessions[strings.ToLower(f.Channel)] {
+		return
+	}
+	p, _ := t.users.persons.Put(user)
+	p.seen |= onlyChatID
+}
+
+// unmarkChatID keeps a user whose ID has proved to be permanent, because the user has returned or has another chat.
+func (t *State) unmarkChatID(user table.Key) {
+	if p, _ := t.users.persons.Get(user); p.seen&onlyChatID != 0 {
+		stored, _ := t.users.persons.Put(user)
+		stored.seen = p.hour()
+	}
+}
+
+// isStale reports whether a person has no ID beyond a chat, and is too old for any rolling window or repeat contact, and for an open chat.
 func (t *State) isStale(user table.Key, p *person) bool {
-	if !isAnonymous(user) {
+	if !isAnonymous(user) && p.seen&onlyChatID == 0 {
 		return false
 	}
 	longest := max(t.cfg.RecontactWindow+t.cfg.MaxPast, time.Duration(t.originRetention))
 	for _, window := range t.cfg.Windows {
 		longest = max(longest, window)
 	}
-	return p.hour+uint32(longest/time.Hour) <= t.users.hour
+	return p.hour()+uint32(longest/time.Hour) <= t.users.hour
 }
 
 // forgetIfStale removes a stale anonymous user, except on a messenger, where the chat's ID is the person's address.

@@ -161,7 +161,7 @@ func TestVersion3RecordsAreDecoded(t *testing.T) {
 	getChatV5(r, &c)
 	require.NoError(t, r.Err())
 	require.Equal(t, ratedMessage{9, packRating(1, event.KindWorkflow, event.Neutral)}, m)
-	require.Equal(t, person{hour: 500, device: 1, browser: 2}, p)
+	require.Equal(t, person{seen: 500, device: 1, browser: 2}, p)
 	last.lastMessage = [3]uint32{}
 	require.Equal(t, last, c)
 }

@@ -74,7 +74,7 @@ func (t *State) isReturningVisitor(c *chat, user table.Key) bool {
 func (t *State) assignPerson(i uint32, user table.Key, at int64) Outcome {
 	p, fresh := t.users.persons.Put(user)
 	if fresh || t.users.personExpired(p) {
-		*p = person{hour: hourOf(min(at, t.clock))}
+		*p = person{seen: hourOf(min(at, t.clock))}
 	}
 	previous := p.lastChat
 	start := minuteOf(t.chats.At(i).start)

@@ -9,10 +9,16 @@ import (
 // person holds the data about a user ID that is shared across devices. In contrast, a [user] is a
 // person on one particular device and browser.
 type person struct {
-	hour            uint32 // hour in which the person was last seen, on any device
+	seen            uint32 // hour in which the person was last seen, on any device, and the bit onlyChatID
 	device, browser name   // device and browser that the person most recently used
 	lastChat        lastChat
 }
+
+// onlyChatID marks a person whose ID has only been the ID of a chat, in a single visit. No hour needs this bit, and it is the highest
+// bit that checkpoints store.
+const onlyChatID = 1 << 23
+
+func (p *person) hour() uint32 { return p.seen &^ onlyChatID }
 
 // touch records that a person was seen in the given hour.
 func (u *users) touch(key table.Key, hour uint32) {
@@ -20,10 +26,10 @@ func (u *users) touch(key table.Key, hour uint32) {
 	if fresh || u.personExpired(p) {
 		*p = person{}
 	}
-	p.hour = max(p.hour, hour)
+	p.seen = max(p.hour(), hour) | p.seen&onlyChatID
 }
 
-func (u *users) personExpired(p *person) bool { return p.hour+u.retention <= u.hour }
+func (u *users) personExpired(p *person) bool { return p.hour()+u.retention <= u.hour }
 
 // identity is the person behind an event, with the device and browser if they are known.
 type identity struct {
@@ -39,6 +45,8 @@ func (t *State) identify(f *Fact, c *chat) identity {
 	w := identity{key: t.userKey(f.Event)}
 	if f.LacksUser() {
 		w.key = t.assumeAnonymous(f, c)
+	} else if w.isNamed() && (c == nil || c.user != w.key) {
+		t.forgetIfStale(w.key) // otherwise, the result would depend on the progress of the sweep
 	}
 	device, browser := t.reportedClient(f.Event)
 	w.device = device
@@ -62,7 +70,7 @@ func (t *State) identify(f *Fact, c *chat) identity {
 	}
 	p, known := t.users.persons.Get(w.key)
 	if !known || t.users.personExpired(&p) {
-		p = person{hour: hourOf(min(f.At, t.clock))}
+		p = person{seen: hourOf(min(f.At, t.clock))}
 	}
 	w.device = either(w.device, p.device)
 	w.browser = either(w.browser, p.browser)

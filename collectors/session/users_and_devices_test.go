@@ -129,7 +129,7 @@ func TestExpiredUsersAreSweptIncrementally(t *testing.T) {
 	for i := range n {
 		u.see(userID(i), groupKey{}, clock, false)
 		p, _ := u.persons.Put(userID(i))
-		*p = person{hour: hourOf(clock), device: 1, browser: 1}
+		*p = person{seen: hourOf(clock), device: 1, browser: 1}
 	}
 	clock += int64(2*day) - 1
 	for range 1000 {

@@ -134,7 +134,10 @@ func TestAnonymousUserIsForgottenAfterTheLongestWindowExceptOnAMessenger(t *test
 	for _, tc := range []struct {
 		channel, user  string
 		days, newUsers int
-	}{{"web", "", 29, 1}, {"web", "", 30, 2}, {"web", " user=ada", 30, 1}, {"whatsapp", "", 30, 1}} {
+	}{
+		{"web", "", 29, 1}, {"web", "", 30, 2}, {"web", " user=ada", 30, 1}, {"whatsapp", "", 30, 1},
+		{"web", " user=7", 29, 1}, {"web", " user=7", 30, 2}, {"whatsapp", " user=7", 30, 1}, // The chat's ID is 7.
+	} {
 		t.Run(fmt.Sprint(tc), func(t *testing.T) {
 			c := newCounter(t, collectors.Defaults())
 			visit := func() {
@@ -151,6 +154,29 @@ func TestAnonymousUserIsForgottenAfterTheLongestWindowExceptOnAMessenger(t *test
 			assert.Equal(t, 1, c.total("bot_users_active", `window="30d"`))
 		})
 	}
+}
+
+func TestUserWithTheIDOfAChatIsKeptOnlyIfTheIDIsPermanent(t *testing.T) {
+	c := newCounter(t, collectors.Defaults())
+	for _, line := range []string{
+		"0s message.user channel=whatsapp chat=1 user=1",
+		"0s message.user channel=web chat=2 user=2 device=mobile",
+		"0s message.user channel=web chat=3 user=3",
+		"0s message.user channel=web chat=4 user=4",
+		"1m message.user channel=web chat=5 user=3",
+		"2h message.user channel=web chat=4 user=4",
+	} {
+		c.say(line + " bot=shop")
+	}
+	c.restart()
+	for range 31*24 + 1024 { // Each message sweeps one shard.
+		c.say("1h custom chat= bot=shop channel=web")
+	}
+	erase := c.set.Eraser()
+	assert.Equal(t, 1, erase("shop", []string{"whatsapp"}, "1").Users, "on a messenger")
+	assert.Zero(t, erase("shop", []string{"web"}, "2"), "with one visit")
+	assert.Equal(t, 1, erase("shop", []string{"web"}, "3").Users, "with another chat")
+	assert.Equal(t, 1, erase("shop", []string{"web"}, "4").Users, "with another visit")
 }
 
 func TestAnonymousUserWhoNeverReturnsLeavesTheState(t *testing.T) {

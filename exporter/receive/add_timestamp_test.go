@@ -1,6 +1,7 @@
 package receive
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -10,6 +11,17 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
+
+func TestBatchWithoutTimesKeepsItsOrderButHasNoMeasurableDurations(t *testing.T) {
+	const template = `{"specversion":"1.0","id":"%s","source":"/b","type":"bot.custom","data":{"bot":"shop","channel":"web","event":"paid"}}`
+	r := newReceiver(t, Config{})
+	require.Equal(t, http.StatusAccepted, r.post("/", "["+fmt.Sprintf(template, "a")+","+fmt.Sprintf(template, "b")+"]").Code)
+	var events [2]event.Event
+	for i, m := range r.Stored() {
+		require.NoError(t, event.NewDecoder(event.Config{}).Decode(m.Header, m.Data, &events[i]))
+	}
+	require.EqualValues(t, 1, events[1].Time-events[0].Time)
+}
 
 // The receiver sets only the missing time, and must leave all other fields of the event unchanged.
 func TestEventWithoutTimeGetsArrivalTime(t *testing.T) {

@@ -57,7 +57,8 @@ func (s *server) ingestCloudEvents(r *request) error {
 			}
 			tooOld = tooOld || s.isTooOld(&e, now)
 			if !e.HasTime {
-				s.addTimestamp(m, header == nil, time.Now())
+				// Nanoseconds keep the order of a batch, but are too short to count as response times, however slowly it is stored.
+				s.addTimestamp(m, header == nil, now.Add(time.Duration(i)))
 			}
 			if !yield(m) {
 				return

@@ -2,7 +2,9 @@ package report
 
 import (
 	"fmt"
+	"maps"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -196,7 +198,7 @@ func (r *Report) notes() (list []string) {
 	if note := r.lateOutcomesNote(); note != "" {
 		list = append(list, note)
 	}
-	if r.result.unrecorded != nil {
+	if slices.Contains(slices.Collect(maps.Values(r.result.unrecorded)), unrecordedBucket) {
 		list = append(list, "Some values are missing, because "+unrecordedReason+".")
 	}
 	reported, _ := r.comparisonGap()

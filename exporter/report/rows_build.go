@@ -195,8 +195,8 @@ func (b *builder) itemRows(row Row, kpi int, groups []string, item string) []Row
 			if missing == nil {
 				row.missing = b.missingOutcomes(cell{kpi, len(b.spans) + i, key.group})
 			}
-			if b.result.unrecorded[cell{kpi, len(b.spans) + i, key.group}] {
-				row.missing = unrecordedBucket
+			if unrecorded := b.result.unrecorded[cell{kpi, len(b.spans) + i, key.group}]; unrecorded != nil {
+				row.missing = unrecorded
 			}
 			if b.result.expired.isWrong(k, s, b.window) {
 				row.missing = b.expiredEvents()

@@ -115,19 +115,19 @@ type Result struct {
 	Firing          map[AlertID][]timetext.TimeRange // when each of the Alerts fired
 	Values          kpiValues
 
-	traces         []tracesummary.Report // see Events.Traces
-	handovers      []chatsample.Problem  // found by a replay
-	file           *fileInput            // nil unless the events come from a file
-	expired        *expiry               // nil unless the events come from a stream that has lost its oldest events
-	list           *stream.Cursor        // nil unless the events come from a list of streams
-	fromHistory    bool                  // the source is a HistorySource, in which the data of a gap in Coverage is lost
-	stalls         history.Stalls        // the times at which events were not counted, because the NATS clock had been ahead
-	userRetention  time.Duration         // how long inactive users are remembered; 0 if unknown
-	usersForgotten time.Time             // when the exporter last forgot its users; zero if that is unknown
-	otherZoneUntil time.Time             // the end of the last day that was recorded in another time zone; zero if none was
-	windows        recordedWindows       // nil unless the source is a HistorySource
-	unrecorded     map[cell]bool         // the cells that have no value, because an earlier release recorded some of their time
-	parts          partReader            // nil if the source cannot answer Query.Parts
+	traces         []tracesummary.Report       // see Events.Traces
+	handovers      []chatsample.Problem        // found by a replay
+	file           *fileInput                  // nil unless the events come from a file
+	expired        *expiry                     // nil unless the events come from a stream that has lost its oldest events
+	list           *stream.Cursor              // nil unless the events come from a list of streams
+	fromHistory    bool                        // the source is a HistorySource, in which the data of a gap in Coverage is lost
+	stalls         history.Stalls              // the times at which events were not counted, because the NATS clock had been ahead
+	userRetention  time.Duration               // how long inactive users are remembered; 0 if unknown
+	usersForgotten time.Time                   // when the exporter last forgot its users; zero if that is unknown
+	otherZoneUntil time.Time                   // the end of the last day that was recorded in another time zone; zero if none was
+	windows        recordedWindows             // nil unless the source is a HistorySource
+	unrecorded     map[cell]*collectors.Signal // the cells that have no value, with the data that they lack
+	parts          partReader                  // nil if the source cannot answer Query.Parts
 }
 
 // OfSameInput returns a Result without values that describes the same input.

@@ -172,7 +172,7 @@ func (l *ledger) evaluate(kpi, span int, from, to snapshot, result *Result) {
 	groups := l.terms[lead].groups
 	for _, group := range groups[:min(len(groups), len(to[lead]))] {
 		if n, _ := l.sum(l.unrecorded[kpi], group, from, to); n > 0 {
-			result.markUnrecorded(cell{kpi, span, group})
+			result.markUnrecorded(cell{kpi, span, group}, unrecordedBucket)
 			continue
 		}
 		v, ok := l.sum(part, group, from, to)
@@ -184,6 +184,10 @@ func (l *ledger) evaluate(kpi, span int, from, to snapshot, result *Result) {
 			}
 			v /= n
 			ok = true
+		}
+		if k.UnknownAbove > 0 && v > k.UnknownAbove {
+			result.markUnrecorded(cell{kpi, span, group}, unrecordedOffers)
+			continue
 		}
 		if k.Bounds != nil {
 			v = min(max(v, k.Bounds[0]), k.Bounds[1])

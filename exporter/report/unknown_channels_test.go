@@ -62,6 +62,55 @@ func TestKPIsLeaveOutTheChannelsThatNeverSendTheirEvents(t *testing.T) {
 	})
 }
 
+func TestChannelThatDeniesFallbacksStaysInTheFallbackRate(t *testing.T) {
+	var l chatLog
+	l.onChannel(logStart, "web", "a", event.Event{Kind: event.MessageBot, NotFallback: true})
+	l.onChannel(logStart, "app", "b", event.Event{Kind: event.MessageBot, Fallback: true})
+	l.onChannel(logStart, "sms", "c")
+	l.inEverySource(t, func(t *testing.T, total, byChannel *Report) {
+		requireValues(t, total, map[string]string{"Fallback rate": "0.25"})
+		requireValues(t, byChannel, map[string]string{"Fallback rate|web": "0", "Fallback rate|app": "0.5", "Fallback rate|sms": ""})
+	})
+}
+
+func TestSurveyResponseRateNeverExceeds100Percent(t *testing.T) {
+	var l chatLog
+	for _, channel := range []string{"web", "app"} {
+		l.onChannel(logStart, channel, "early", surveyVote)
+	}
+	l.onChannel(logStart, "web", "a", surveyOffer, surveyVote)
+	for _, user := range "abcdefghijk" {
+		l.onChannel(logStart, "app", string(user), surveyOffer, surveyVote)
+	}
+	l.inEverySource(t, func(t *testing.T, total, byChannel *Report) {
+		requireValues(t, byChannel, map[string]string{"Survey response rate|web": "", "Survey response rate|app": "1"})
+		requireValues(t, total, map[string]string{"Survey response rate": ""})
+		require.Contains(t, render(t, total.HTML), "because there are more ratings than csat.offered events")
+	})
+}
+
+func TestEventsOfOneBatchHaveNoDurations(t *testing.T) {
+	var l chatLog
+	for i, gap := range []time.Duration{20 * time.Microsecond, 2 * time.Millisecond} {
+		for n, channel := range []string{"timed", "untimed"} {
+			start := logStart.Add(time.Duration(2*i+n) * time.Minute)
+			added := l.onChannel(start, channel+"-"+gap.String(), "a", takeoverRequest, deskAcceptance)
+			for step := range added {
+				added[step].Time = start.Add(time.Duration(step) * gap).UnixNano()
+				added[step].HasTime = channel == "timed"
+			}
+		}
+	}
+	l.inEverySource(t, func(t *testing.T, _, byChannel *Report) {
+		for _, channel := range []string{"timed", "untimed"} {
+			requireValues(t, byChannel, map[string]string{
+				"Average bot response time|" + channel + "-20µs": "", "Service level|" + channel + "-20µs": "",
+				"Average bot response time|" + channel + "-2ms": "0.002", "Service level|" + channel + "-2ms": "1",
+			})
+		}
+	})
+}
+
 func TestDeskAndSurveyToolOfOneChannelSayNothingAboutAnother(t *testing.T) {
 	var l chatLog
 	l.onChannel(logStart, "web", "a", takeoverRequest, deskAcceptance, surveyOffer, surveyVote)

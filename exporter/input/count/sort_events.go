@@ -54,10 +54,11 @@ func (s *eventSorter) add(stored int64, e *event.Event, reject *event.Reject) er
 	return s.sorter.Add(spool.Key{stored, int64(s.sorter.Len())}, s.record)
 }
 
-// encodeEvent sets s.record. A mapped event has a prefix with the fields that the schema lacks, and with its ID, which the
+// encodeEvent sets s.record. A prefix holds the fields that the schema lacks, and the ID of a mapped event, which the
 // decoder would refuse if it is empty or long.
 func (s *eventSorter) encodeEvent(stored int64, e *event.Event) {
 	s.prefix.Reset()
+	s.prefix.Bool(e.Untimed)
 	if s.inheritance != nil {
 		s.prefix.String(e.ID)
 		s.prefix.String(e.Alias)
@@ -74,10 +75,14 @@ func (s *eventSorter) encodeEvent(stored int64, e *event.Event) {
 func (s *eventSorter) decodeEvent(decoder *event.Decoder, stored int64, record []byte, e *event.Event) error {
 	length, size := binary.Uvarint(record[1:])
 	rest := record[1+size:]
-	if err := decoder.Decode(nil, rest[length:], e); err != nil || s.inheritance == nil {
+	if err := decoder.Decode(nil, rest[length:], e); err != nil {
 		return err
 	}
 	prefix := codec.NewReader(rest[:length])
+	e.Untimed = prefix.Bool()
+	if s.inheritance == nil {
+		return prefix.Close()
+	}
 	e.ID = prefix.String()
 	e.Alias = prefix.String()
 	e.InTranscript = prefix.Bool()

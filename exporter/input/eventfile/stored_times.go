@@ -72,7 +72,7 @@ func (c *Clock) IsShuffled() bool {
 
 // Stored returns the stored time of the next message in Unix nanoseconds. If the file does not
 // provide a stored time, it uses the event's time. If that is missing too, it uses the time of the
-// previous message.
+// previous message, which may belong to another chat, and marks a reply as [event.Event.Untimed].
 func (c *Clock) Stored(m Message, e *event.Event, reject *event.Reject) int64 {
 	c.messages++
 	switch {
@@ -82,6 +82,7 @@ func (c *Clock) Stored(m Message, e *event.Event, reject *event.Reject) int64 {
 		c.last = e.Time
 	default:
 		if reject == nil && !e.IsTick() {
+			e.Untimed = e.Kind == event.MessageBot || e.Kind == event.MessageOperator || e.Kind == event.HandoverAccepted
 			c.untimed++
 			if c.latest == 0 {
 				c.leadingUntimed++

@@ -190,5 +190,9 @@ func (f *model) countLateAcceptance(c *chat) {
 		wait = "short"
 	}
 	f.series.add("bot_handover_late_total", c.pair.labels(labels{"wait": wait}), 1)
+	if request.acceptedAt.Sub(request.at) < time.Millisecond {
+		f.series.add("bot_handover_untimed_total", c.pair.labels(labels{"by": "acceptance"}), 1)
+		return
+	}
 	f.series.observe("bot_handover_wait_seconds", c.pair.labels(nil), secondsBetween(request.at, request.acceptedAt))
 }

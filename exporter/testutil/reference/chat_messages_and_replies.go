@@ -70,6 +70,9 @@ func (f *model) applyMessage(ev timedEvent, key ChatKey, c *chat, seen *seenUser
 		m.fallback = true
 		f.series.add("bot_fallbacks_total", p.labels(nil), 1)
 	}
+	if ev.NotFallback {
+		f.series.add("bot_non_fallbacks_total", p.labels(nil), 1)
+	}
 	if ev.Reviewable && !m.reviewable {
 		m.reviewable = true
 		f.series.add("bot_reviewable_responses_total", p.labels(nil), 1)

@@ -55,7 +55,10 @@ func resolveTime(e event.Event, stored time.Time, opt Options) timedEvent {
 
 // measures reports whether the time between two events is a measurement, if ev is the later of them to arrive.
 func (ev *timedEvent) measures(from, to time.Time) bool {
-	return to.After(from) || ev.HasTime && ev.clamped == ""
+	if to.After(from) {
+		return to.Sub(from) >= time.Millisecond
+	}
+	return ev.HasTime && ev.clamped == ""
 }
 
 func (ev *timedEvent) is(kinds ...string) bool { return slices.Contains(kinds, ev.kind) }

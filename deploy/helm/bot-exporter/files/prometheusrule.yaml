@@ -1845,6 +1845,8 @@ spec:
           expr: min_over_time(bot_questions_total[10m]) unless bot_questions_total offset 10m
         - record: instance:bot_fallbacks_total:new
           expr: min_over_time(bot_fallbacks_total[10m]) unless bot_fallbacks_total offset 10m
+        - record: instance:bot_non_fallbacks_total:new
+          expr: min_over_time(bot_non_fallbacks_total[10m]) unless bot_non_fallbacks_total offset 10m
         - record: instance:bot_outreach_total:new
           expr: min_over_time(bot_outreach_total[10m]) unless bot_outreach_total offset 10m
         - record: instance:bot_topic_chats_total:new
@@ -1877,13 +1879,13 @@ spec:
           expr: min_over_time(bot_handover_wait_seconds_count[10m]) unless bot_handover_wait_seconds_count offset 10m
         - record: instance:bot_handover_untimed_total:new
           expr: min_over_time(bot_handover_untimed_total[10m]) unless bot_handover_untimed_total offset 10m
+    - name: bot-totals.rules.slow.3
+      interval: 2m
+      rules:
         - record: instance:bot_handover_first_response_seconds_bucket:new
           expr: |-
             min_over_time(bot_handover_first_response_seconds_bucket[10m])
             unless bot_handover_first_response_seconds_bucket offset 10m
-    - name: bot-totals.rules.slow.3
-      interval: 2m
-      rules:
         - record: instance:bot_handover_first_response_seconds_sum:new
           expr: |-
             min_over_time(bot_handover_first_response_seconds_sum[10m])
@@ -1926,11 +1928,11 @@ spec:
           expr: min_over_time(bot_agent_views_total[10m]) unless bot_agent_views_total offset 10m
         - record: instance:bot_agent_outcomes_total:new
           expr: min_over_time(bot_agent_outcomes_total[10m]) unless bot_agent_outcomes_total offset 10m
-        - record: instance:bot_agent_feedback_total:new
-          expr: min_over_time(bot_agent_feedback_total[10m]) unless bot_agent_feedback_total offset 10m
     - name: bot-totals.rules.slow.4
       interval: 2m
       rules:
+        - record: instance:bot_agent_feedback_total:new
+          expr: min_over_time(bot_agent_feedback_total[10m]) unless bot_agent_feedback_total offset 10m
         - record: instance:bot_custom_events_total:new
           expr: min_over_time(bot_custom_events_total[10m]) unless bot_custom_events_total offset 10m
         - record: instance:bot_llm_calls_total:new
@@ -1975,11 +1977,11 @@ spec:
           expr: min_over_time(bot_tool_duration_seconds_sum[10m]) unless bot_tool_duration_seconds_sum offset 10m
         - record: instance:bot_tool_duration_seconds_count:new
           expr: min_over_time(bot_tool_duration_seconds_count[10m]) unless bot_tool_duration_seconds_count offset 10m
-        - record: instance:bot_guardrail_checks_total:new
-          expr: min_over_time(bot_guardrail_checks_total[10m]) unless bot_guardrail_checks_total offset 10m
     - name: bot-totals.rules.slow.5
       interval: 2m
       rules:
+        - record: instance:bot_guardrail_checks_total:new
+          expr: min_over_time(bot_guardrail_checks_total[10m]) unless bot_guardrail_checks_total offset 10m
         - record: instance:bot_evaluations_total:new
           expr: min_over_time(bot_evaluations_total[10m]) unless bot_evaluations_total offset 10m
         - record: instance:bot_evaluation_score_bucket:new
