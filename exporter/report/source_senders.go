@@ -26,11 +26,6 @@ func TrackedSignals() []*collectors.Signal {
 	return append(collectors.RequiredSignals(sharedCatalog()), handoverSignal())
 }
 
-// BotsWithHandovers returns the bots that have ever reported a handover. The containment rate of any other bot may be too high.
-func BotsWithHandovers(families []metric.Family) map[string]bool {
-	return botsWith(handoverSignal().Evidence, families, 0)
-}
-
 // sendersOf returns the senders for which a series of the signal's evidence is positive at the given time.
 func sendersOf(s *collectors.Signal, families []metric.Family, at int64) map[collectors.Sender]bool {
 	l := newLedger(families, &Query{KPIs: []collectors.KPI{{Numerator: s.Evidence}}, By: []metric.Label{metric.Bot, metric.Channel}})

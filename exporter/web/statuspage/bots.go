@@ -25,40 +25,28 @@ type botTable struct {
 	UsersWindow string // rolling window of the unique users, such as "(last 1d)"
 }
 
-// botRow holds the current state of one bot. A KPI is NaN if it is unknown.
+// botRow holds the current state of one bot. A KPI is NaN if it is unknown. The row has no rates, because a rate since the start
+// of counting hides an incident.
 type botRow struct {
-	Name                                          string
-	LastEvent                                     time.Time
-	Chats, Users, Containment, HandoverRate, CSAT float64
-	Problems                                      []string
-	hasHandovers                                  bool // see report.BotsWithHandovers
+	Name         string
+	LastEvent    time.Time
+	Chats, Users float64
+	Problems     []string
 }
-
-// handoverRate is the name of a KPI. It is looked up in the catalog, so that this package compiles
-// without the handover module.
-const handoverRate = "Chat handover rate"
 
 // newBotTable lists the bots that have problems first, and then the bots with the most chats.
 func newBotTable(families []metric.Family, problems map[string][]string, services []tracesummary.Report, now time.Time,
 	windows []time.Duration) (botTable, error) {
-	kpis := []collectors.KPI{collectors.Chats, collectors.UniqueUsers, collectors.Containment, collectors.AverageCSAT}
-	for _, m := range collectors.Catalog() {
-		if i := slices.IndexFunc(m.KPIs, func(k collectors.KPI) bool { return k.Name == handoverRate }); i >= 0 {
-			kpis = append(kpis, m.KPIs[i])
-		}
-	}
-	sheet, err := report.CurrentByBot(families, now, windows, kpis...)
+	sheet, err := report.CurrentByBot(families, now, windows, collectors.Chats, collectors.UniqueUsers)
 	if err != nil {
 		return botTable{}, err
 	}
 	var table botTable
 	bots := map[string]*botRow{}
-	withHandovers := report.BotsWithHandovers(families)
 	nan := math.NaN()
 	row := func(name string) *botRow {
 		if bots[name] == nil {
-			bots[name] = &botRow{Name: name, Chats: nan, Users: nan, Containment: nan, HandoverRate: nan, CSAT: nan,
-				Problems: problems[name], hasHandovers: withHandovers[name]}
+			bots[name] = &botRow{Name: name, Chats: nan, Users: nan, Problems: problems[name]}
 		}
 		return bots[name]
 	}
@@ -69,12 +57,6 @@ func newBotTable(families []metric.Family, problems map[string][]string, service
 		switch r := &sheet.Rows[i]; r.KPI {
 		case collectors.Chats.Name:
 			row(r.Group[0]).Chats = r.Value
-		case collectors.Containment.Name:
-			row(r.Group[0]).Containment = r.Value
-		case handoverRate:
-			row(r.Group[0]).HandoverRate = r.Value
-		case collectors.AverageCSAT.Name:
-			row(r.Group[0]).CSAT = r.Value
 		default:
 			if window, ok := strings.CutPrefix(r.KPI, collectors.UniqueUsers.Name+" "); ok && strings.HasPrefix(window, "(") {
 				row(r.Group[0]).Users = r.Value
@@ -101,17 +83,6 @@ func newBotTable(families []metric.Family, problems map[string][]string, service
 	return table, nil
 }
 
-// WithoutHandovers names the listed bots that have a containment rate, but have never reported a handover.
-func (t botTable) WithoutHandovers() string {
-	var names []string
-	for _, b := range t.Rows {
-		if !b.hasHandovers && !math.IsNaN(b.Containment) {
-			names = append(names, b.Name)
-		}
-	}
-	return strings.Join(names, ", ")
-}
-
 // traceProblem is the problem of a bot whose traces have a warning.
 const traceProblem = "Traces"
 
@@ -123,20 +94,12 @@ func (b *botRow) ProblemsAnchor() string {
 	return "problems"
 }
 
-// applyTraces adds the problems in the bot's traces, and makes the KPIs unknown that these traces cannot support.
+// applyTraces adds the problems in the bot's traces, and makes the users unknown if these traces name none.
 func (b *botRow) applyTraces(r *tracesummary.Report) {
 	if len(r.Warnings) > 0 {
 		b.Problems = append(b.Problems, traceProblem)
 	}
-	if !r.CountsChats() {
-		return
-	}
-	// Until a handover is counted, nothing shows that the traces would reveal one.
-	if !b.hasHandovers && r.Counts.Handovers == 0 {
-		b.HandoverRate = math.NaN()
-		b.Containment = math.NaN()
-	}
-	if r.Counts.Chats > 0 && r.Counts.Users == 0 {
+	if r.CountsChats() && r.Counts.Chats > 0 && r.Counts.Users == 0 {
 		b.Users = math.NaN()
 	}
 }

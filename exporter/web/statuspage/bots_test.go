@@ -54,9 +54,9 @@ func TestStatusPageHasARowForEachBot(t *testing.T) {
 		{Kind: event.MessageUser, Bot: "old", Channel: "web", Chat: "c-3", User: "u-3", HasTime: true, Time: 1e18},
 	})
 	require.Equal(t, []string{
-		"old|3 hours ago|1|1|–|–|–|Timestamps",
-		"shop|3 hours ago|2|2|50.0%|50.0%|4.00|None",
-		"&lt;b&gt;&amp;x=1|3 hours ago|–|–|–|–|–|None",
+		"old|3 hours ago|1|1|Timestamps",
+		"shop|3 hours ago|2|2|None",
+		"&lt;b&gt;&amp;x=1|3 hours ago|–|–|None",
 	}, botRows(page))
 	require.Contains(t, page, `href="report?bot=%3cb%3e%26x%3d1"`)
 	require.Contains(t, page, `href="report">Open the report`)
@@ -105,23 +105,22 @@ func TestBotsAreSortedByChatsAndShowTheirLatestChannel(t *testing.T) {
 
 func TestTracesSupportOnlyTheKPIsThatTheyHaveShown(t *testing.T) {
 	for _, c := range []struct {
-		counts       tracesummary.Counts
-		handoverRate float64
-		want         string
+		counts tracesummary.Counts
+		want   string
 	}{
-		{tracesummary.Counts{Chats: 1}, 0, "NaN NaN NaN"},
-		{tracesummary.Counts{Chats: 1, Users: 1, Handovers: 1}, 0, "3 0.5 0"},
-		{tracesummary.Counts{}, 0.1, "3 0.5 0.1"},
+		{tracesummary.Counts{Chats: 1}, "NaN"},
+		{tracesummary.Counts{Chats: 1, Users: 1}, "3"},
+		{tracesummary.Counts{}, "3"},
 	} {
-		b := botRow{Name: "shop", Users: 3, Containment: 0.5, HandoverRate: c.handoverRate, hasHandovers: c.handoverRate > 0}
+		b := botRow{Name: "shop", Users: 3}
 		r := tracesummary.Report{Warnings: make([]tracesummary.Warning, 1)}
 		r.Counts = c.counts
 		b.applyTraces(&r)
-		assert.Equal(t, "3 0.5", fmt.Sprint(b.Users, b.Containment), "the chats do not come from the traces")
+		assert.Equal(t, "3", fmt.Sprint(b.Users), "the chats do not come from the traces")
 		assert.Equal(t, "traces-shop", b.ProblemsAnchor())
 		r.ChatMode = tracesummary.ChatsEnabled
 		b.applyTraces(&r)
-		assert.Equal(t, c.want, fmt.Sprint(b.Users, b.Containment, b.HandoverRate))
+		assert.Equal(t, c.want, fmt.Sprint(b.Users))
 	}
 	assert.Equal(t, "problems", (&botRow{Problems: []string{"Timestamps", traceProblem}}).ProblemsAnchor())
 }

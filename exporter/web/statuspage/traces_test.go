@@ -74,15 +74,13 @@ func TestKPIsThatTracesCannotSupportAreUnknown(t *testing.T) {
 	for name, c := range map[string]struct {
 		source   string
 		users    uint64
-		handover bool
 		evidence map[tracesummary.Check]tracesummary.Evidence
-		want     string // chats, users, containment, handover rate, CSAT and problems
+		want     string // chats, users and problems
 	}{
-		"no handover":          {source: traced, users: 1, want: "1 1 – – – None"},
-		"tools without spans":  {source: traced, users: 1, evidence: uncountedTool, want: "1 1 – – – Traces"},
-		"no user IDs":          {source: traced, want: "1 – – – – None"},
-		"handover as an event": {source: traced, users: 1, handover: true, want: "1 1 0.0% 100.0% – None"},
-		"chats as events":      {source: "/shop", want: "1 1 100.0% – – None"},
+		"user IDs":            {source: traced, users: 1, want: "1 1 None"},
+		"tools without spans": {source: traced, users: 1, evidence: uncountedTool, want: "1 1 Traces"},
+		"no user IDs":         {source: traced, want: "1 – None"},
+		"chats as events":     {source: "/shop", want: "1 1 None"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			summary := tracesummary.Summary{
@@ -92,14 +90,11 @@ func TestKPIsThatTracesCannotSupportAreUnknown(t *testing.T) {
 			header, err := summary.Encode()
 			require.NoError(t, err)
 			messages := []stream.Message{{Header: header}}
-			for _, kind := range []event.Kind{event.MessageUser, event.MessageBot, event.HandoverRequested, event.ChatEnded} {
-				e := event.Event{Kind: kind, ID: kind.String(), Source: c.source, Bot: "shop", Channel: "web", Chat: "c-1", User: "u-1", Via: event.ViaTicket}
-				if kind != event.HandoverRequested || c.handover {
-					messages = append(messages, stream.Message{Data: e.AppendJSON(nil, "")})
-				}
+			for _, kind := range []event.Kind{event.MessageUser, event.MessageBot, event.ChatEnded} {
+				e := event.Event{Kind: kind, ID: kind.String(), Source: c.source, Bot: "shop", Channel: "web", Chat: "c-1", User: "u-1"}
+				messages = append(messages, stream.Message{Data: e.AppendJSON(nil, "")})
 			}
 			page := statusPageAfter(t, messages...)
-			require.Equal(t, c.source != traced, strings.Contains(page, "shows no handovers for shop,"), "a rate without handovers needs a note")
 			row := regexp.MustCompile(`<td data-label="Chats">.*`).FindString(page)
 			cells := strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(row, " "))
 			require.Equal(t, c.want, strings.Join(cells, " "))
