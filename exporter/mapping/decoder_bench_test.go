@@ -1,6 +1,7 @@
 package mapping
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -25,5 +26,28 @@ func BenchmarkDecode(b *testing.B) {
 	for b.Loop() {
 		d.Reset()
 		d.Decode(m)
+	}
+}
+
+// BenchmarkLargeMessage decodes 2 kB of which the program reads little, with and without skipping the rest.
+func BenchmarkLargeMessage(b *testing.B) {
+	p, err := Parse(`{type: "message.user", bot, channel: .meta.channel, chat, user: .customer.id, topic: .nlu.intent}`)
+	require.NoError(b, err)
+	ranking := strings.Repeat(`{"name":"track_order","confidence":0.9312,"entities":[{"start":3,"end":9}]},`, 25)
+	m := &stream.Message{Seq: 1, Time: 1798744883478250471, Data: []byte(`{"bot":"shop","meta":{"channel":"web"},"chat":"c1",` +
+		`"customer":{"id":77},"nlu":{"intent":"track_order","ranking":[` + ranking + `{}]}}`)}
+	for _, mode := range []string{"skipping", "whole"} {
+		b.Run(mode, func(b *testing.B) {
+			if mode == "whole" {
+				p.fields = nil
+			}
+			d := NewDecoder(p, event.Config{})
+			require.Nil(b, d.Decode(m)[0].Reject)
+			b.ReportAllocs()
+			for b.Loop() {
+				d.Reset()
+				d.Decode(m)
+			}
+		})
 	}
 }
