@@ -48,10 +48,10 @@ func TestMissedAndWaitingUsersAreUnknownWithoutHumanAgents(t *testing.T) {
 	} {
 		tile := map[string]float64{thisPeriod: want.rate, "missed handovers": 24 * want.bots}
 		assert.InDeltaMapValues(t, tile, shown("Missed handover rate", bots), 1e-9, bots)
-		assert.Equal(t, map[string]float64{"users": 72 * want.bots, "longest wait": 72}, shown("Waiting for a human agent", bots), bots)
+		assert.Equal(t, map[string]float64{"users": 72 * want.bots, "longest wait": 72}, shown("Waiting (asked in the last hour)", bots), bots)
 	}
 	for _, title := range []string{
-		"Missed handover rate", "Waiting for a human agent", "Handover queue", "Accepted and missed handovers", "Bots and channels",
+		"Missed handover rate", "Waiting (asked in the last hour)", "Handover queue", "Accepted and missed handovers", "Bots and channels",
 	} {
 		assert.Empty(t, shown(title, "partial|tickets|elsewhere"), title)
 		assert.NotEmpty(t, shown(title, "stopped"), title)

@@ -25,13 +25,11 @@ const (
 )
 
 // minSampleOf returns the smallest denominator for which a trend draws a KPI. It is larger for events of which a single
-// chat can have several, and for ratings, of which a single bad one would move the average of five below its threshold.
+// chat can have several.
 func minSampleOf(k collectors.KPI) int {
 	switch sampleNoun(k) {
 	case "messages", "checks":
 		return 4 * minTrendSample
-	case "ratings":
-		return 2 * minTrendSample
 	}
 	return minTrendSample
 }

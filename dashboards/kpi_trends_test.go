@@ -173,11 +173,16 @@ func TestSingleChatDrawsNoLine(t *testing.T) {
 	}
 }
 
-func TestSingleBadRatingDrawsNoLineBelowTheThreshold(t *testing.T) {
-	var h promtest.History
-	h.Load(t, 10*time.Minute, `bot_csat_score_count`+hourlyCounter(onlyIn(8*24+3, 6)))
-	h.Load(t, 10*time.Minute, `bot_csat_score_sum`+hourlyCounter(onlyIn(8*24+3, 5*4+1)))
-	assert.Empty(t, chartLines(t, findPanel(t, allDashboards(t), overviewUID, "CSAT score over time"), h, day, time.Unix(0, 0).Add(9*day), ".*"))
+func TestCSATLineNeedsFiveRatings(t *testing.T) {
+	chart := findPanel(t, allDashboards(t), overviewUID, "CSAT score over time")
+	linesOf := func(ratings float64) map[string][]float64 {
+		var h promtest.History
+		h.Load(t, 10*time.Minute, `bot_csat_score_count`+hourlyCounter(onlyIn(8*24+3, ratings)))
+		h.Load(t, 10*time.Minute, `bot_csat_score_sum`+hourlyCounter(onlyIn(8*24+3, 4*ratings)))
+		return chartLines(t, chart, h, day, time.Unix(0, 0).Add(9*day), ".*")
+	}
+	assert.Empty(t, linesOf(4))
+	assert.InDelta(t, 4, requireLine(t, chart, linesOf(6), "CSAT score")[0], 1e-9)
 }
 
 func TestTrendShowsTheUsualValueOnceThereIsABaseline(t *testing.T) {

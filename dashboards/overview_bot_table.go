@@ -23,13 +23,13 @@ const (
 // botTable shows the last hours of each bot and channel, with the statistics that the alerts test.
 func (b *board) botTable() *panel {
 	p := b.table("Bots and channels in the last hours", "Status of each bot and channel. User messages, unanswered questions and "+
-		"LLM errors cover the last hour, and the other columns the last 3 hours. Rows with firing alerts come first.\n\n"+
+		"LLM errors cover the last hour, and the other rates the last 3 hours. Rows with firing alerts come first.\n\n"+
 		"- **Unanswered**: percentage of questions that neither the bot nor a human agent has answered. Consecutive messages from a user "+
 		"count as one question. A thank-you or a typed rating counts too, so a healthy bot can be above 0%.\n"+
 		"- **Fallback rate**: percentage of bot messages, except proactive ones, saying that the bot did not understand.\n"+
 		"- **Abandonment rate**: percentage of engaged chats that ended with an unanswered message, a fallback or a dropped workflow.\n"+
 		"- **Handover rate**: percentage of chats with a request for a human agent.\n"+
-		"- **Handover wait**: percentile of the wait for a human agent.\n"+
+		"- **Waiting now**: number of users who asked for a human agent in the last hour, and are still waiting.\n"+
 		"- **LLM error rate**: percentage of LLM calls that failed.\n\n"+
 		"A value is yellow if it is near its alert's fixed threshold, and orange above it. Alerts also fire on values that are unusual "+
 		fmt.Sprintf("for a bot. A dash means too few events, which is fewer than %v for most rates.\n\n", minSampleSize)+
@@ -52,7 +52,7 @@ func (b *board) botTable() *panel {
 	p.statusColumn("Fallback rate", collectors.FallbackRate.Name, rateWindow)
 	p.statusColumn("Abandonment rate", collectors.AbandonedChats.Name, rateWindow)
 	p.statusColumn("Handover rate", "Chat handover rate", rateWindow)
-	p.statusColumn("Handover wait", "Average handover wait time", rateWindow)
+	p.statusColumn("Waiting now", "Waiting for a human agent", recentWindow)
 	p.statusColumn("LLM error rate", "LLM error rate", recentWindow)
 	return p.sortBy("Alerts", messages).noValue("No bots found. Either Prometheus is not scraping the exporter, or no bot is sending " +
 		"events. Click \"" + noDataLinkTitle + "\" above for help.").atPresent()
@@ -63,8 +63,7 @@ func (b *board) lastHour(c collectors.Count) promql.Expr {
 	return b.scope.Count(c, recentWindow, "", botChannel...)
 }
 
-// statusColumn adds a column for the named rate, or for the percentile that an alert watches of the
-// named average. It adds nothing if the KPI's module was removed.
+// statusColumn adds a column for the named KPI. It adds nothing if the KPI's module was removed.
 func (p *panel) statusColumn(title, name string, w promql.Window) {
 	k, uid := findKPI(name)
 	if uid == "" {
@@ -78,14 +77,6 @@ func (p *panel) statusColumn(title, name string, w promql.Window) {
 		fields = slices.Concat(fields, l.fields(), []field{coloredText()})
 	}
 
-	if k.Unit == collectors.UnitSeconds {
-		q := b.alertLimits[k.Name].Quantile
-		histogram := k.Numerator.Series[0].Metric
-		wait := quantile(q, b.of(histogram), w, botChannel...)
-		enough := b.scope.Count(k.Denominator, w, "", botChannel...).Where(">=", l.minCount)
-		p.column(fmt.Sprintf("%s, %s", title, percentileName(q)), wait.And(enough), append(fields, markLastBucket(histogram, 1))...)
-		return
-	}
 	// A minimum for the numerator would show a small bot's rate only in its bad hours.
 	reliable := b.scope
 	reliable.MinCount = minSampleSize
@@ -104,8 +95,9 @@ var sharedCatalog = sync.OnceValue(collectors.Catalog)
 // there is no such KPI.
 func findKPI(name string) (collectors.KPI, string) {
 	for _, m := range sharedCatalog() {
-		if i := slices.IndexFunc(m.KPIs, func(k collectors.KPI) bool { return k.Name == name }); i >= 0 {
-			return m.KPIs[i], m.Dashboard
+		kpis := slices.Concat(m.KPIs, m.Headlines)
+		if i := slices.IndexFunc(kpis, func(k collectors.KPI) bool { return k.Name == name }); i >= 0 {
+			return kpis[i], m.Dashboard
 		}
 	}
 	return collectors.KPI{}, ""

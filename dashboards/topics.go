@@ -37,8 +37,8 @@ func topicsBoard(b *board) {
 func (b *board) topicHandoverTrend() *panel {
 	topic := collectors.Topic
 	handovers := b.scope.Count(collectors.All(collectors.TopicHandovers), smoothing, "", topic)
-	p := b.trend("Handovers by topic", "Number of chats in which the user asked for a human agent, by their topic at that moment. "+
-		"Look for a line that rises more than the others."+trailingNote).set(unit(unitCount), colorByName()).
+	p := b.trend(nameWithWindow("Handovers by topic", smoothing), "Number of chats in which the user asked for a human agent, by their "+
+		"topic at that moment. Look for a line that rises more than the others."+trailingNote).set(unit(unitCount), colorByName()).
 		series(legendOf(topic), handovers.JoinLabels(seriesName, topic)).override("byName", metric.Other, displayName(allOthers)).
 		latest(latestPoint+", "+legendOf(topic), handovers, notInLegend())
 	p.withRankedLegend("Max", "max", "lastNotNull")

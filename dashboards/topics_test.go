@@ -19,7 +19,7 @@ func TestBrokenTopicLeadsWithinTheWindowOfAnAlert(t *testing.T) {
 	h.Load(t, time.Minute, `bot_topic_handovers_total{topic="complaint"} 0+8x240`)
 	h.Load(t, time.Minute, `bot_topic_handovers_total{topic="returns"} _x180 0+20x60`)
 	v := View{Range: 3 * time.Hour, Step: 5 * time.Minute, Smoothing: time.Hour, End: time.Unix(0, 0).Add(4 * time.Hour)}
-	chart := findPanel(t, allDashboards(t), "bot-topics", "Handovers by topic")
+	chart := findPanel(t, allDashboards(t), "bot-topics", "Handovers by topic ($trailing)")
 	lines := linesInView(t, chart, h, v, ".*")
 	assert.InDelta(t, 480, slices.Max(requireLine(t, chart, lines, "complaint")), 1)
 	assert.InDelta(t, 1200, slices.Max(requireLine(t, chart, lines, "returns")), 1)
@@ -46,7 +46,7 @@ func TestTopicHasOneColorInAllCharts(t *testing.T) {
 	h.Load(t, time.Minute, `bot_topic_chats_total{topic="refund & co"} 0+1x180`)
 	h.Load(t, time.Minute, `bot_topic_handovers_total{topic="refund & co"} 0+1x180`)
 	v := View{Range: time.Hour, Step: 5 * time.Minute, End: time.Unix(0, 0).Add(2 * time.Hour)}
-	for _, title := range []string{"Handovers by topic", "Topics over time"} {
+	for _, title := range []string{"Handovers by topic ($trailing)", "Topics over time"} {
 		t.Run(title, func(t *testing.T) {
 			chart := findPanel(t, allDashboards(t), "bot-topics", title)
 			assert.EqualValues(t, "palette-classic-by-name", chart.FieldConfig.Defaults.Color.Mode)

@@ -24,15 +24,13 @@ func usersBoard(b *board) {
 	firstTime := collectors.FirstTimeUsers
 
 	b.line(7, append(append([]*panel{
-		b.stat("Unique users", "Number of unique users in the last 24 hours, 7 days and 30 days. The periods overlap, so do not add "+
-			"the numbers up."+endOfRangeNote).
+		b.stat("Unique users", "Number of unique users in the last 1, 7 and 30 days. These periods move in whole hours, so a day has "+
+			"23 to 24 hours. They overlap, so do not add the numbers up."+endOfRangeNote).
 			instant("last {{"+collectors.Window.Name+"}}", b.of(collectors.UsersActive).Now().Sum(collectors.Window).Func("sort")).noValue(noUser),
 	}, sharedPanelsFor(b)...),
-		b.stat(firstTime.Name, "Number of users who interacted with a bot for the first time in the selected time range.").
-			instant("in the selected time range", b.total(firstTime)).withNames().noValue(noUser).withWidth(4),
 		b.bars("New users over time", "Number of users who interacted with a bot for the first time.").
 			series("new users", b.perStep(firstTime), color(primary)).withComparison(firstTime).
-			noValue("No recent data on new users").withWidth(8))...)
+			noValue("No recent data on new users").withWidth(12))...)
 	// These are tables, because a bar gauge hides the label of a single bar.
 	by := func(title, column, what string, l metric.Label) *panel {
 		return b.table(title+userWindowSuffix, "Number of unique users by "+what+"."+rollingWindowNote).key(column, l, mapped(otherMapping())).

@@ -76,7 +76,7 @@ const (
 	userMessages, botMessages = "bot_messages_total sender user", "bot_messages_total sender bot"
 	fallbacks, chatsStarted   = "bot_fallbacks_total", "bot_chats_started_total initiator user"
 	llmCalls                  = "bot_llm_calls_total"
-	waitCount, waitBucket     = "bot_handover_wait_seconds_count", "bot_handover_wait_seconds_bucket le "
+	waitCount, waiting        = "bot_handover_wait_seconds_count", "bot_handover_waiting_recent"
 )
 
 // history returns 9 days of series for one bot and channel.
@@ -131,12 +131,6 @@ func TestBotTableRanksAlertsFirstAndThenTraffic(t *testing.T) {
 }
 
 func TestBotTableShowsWhatTheAlertsTest(t *testing.T) {
-	// waits returns a histogram in which 60% of the waits take a minute, and the others up to 10 minutes.
-	// Their average can be below the alert's threshold of 5 minutes while their p75 is above it.
-	waits := func(n float64) botCounters {
-		return botCounters{waitCount: steadily(n), waitBucket + "60": steadily(0.6 * n), waitBucket + "300": steadily(0.6 * n),
-			waitBucket + "600": steadily(n), waitBucket + "+Inf": steadily(n)}
-	}
 	for name, c := range map[string]struct {
 		counters     botCounters
 		column, want string
@@ -148,8 +142,8 @@ func TestBotTableShowsWhatTheAlertsTest(t *testing.T) {
 		"LLM errors of the last hour": {botCounters{llmCalls: {40, 40, 10}, llmCalls + " error 503": {0, 0, 30}}, "LLM error rate", "75.0 %"},
 		"no LLM errors":               {botCounters{llmCalls: steadily(40)}, "LLM error rate", "0.0 %"},
 		"fallbacks never reported":    {botCounters{botMessages: steadily(500), fallbacks: steadily(0)}, "Fallback rate", ""},
-		"percentile of the waits":     {waits(24), "Handover wait, p75", "6m53s"},
-		"too few waits":               {waits(4), "Handover wait, p75", ""},
+		"stopped help desk":           {botCounters{waitCount: {5, 5, 0}, waiting: {0, 0, 12}}, "Waiting now", "12"},
+		"no human agents":             {botCounters{waitCount: steadily(0), waiting: {0, 0, 12}}, "Waiting now", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rows, _ := botTableRows(t, c.counters.history("shop", "web"))

@@ -245,7 +245,8 @@ func allPanels(t *testing.T) []panelInputs {
 			}
 			// A chart loses no data without an incident.
 			metrics := slices.DeleteFunc(slices.Clone(p.Metrics), func(m *metric.Def) bool { return m == collectors.IncidentStart })
-			inputs := panelInputs{board: d.Title, title: strings.ReplaceAll(*p.Title, " (last $window)", ""), metrics: metrics}
+			title := strings.NewReplacer(" (last $window)", "", " ($trailing)", "").Replace(*p.Title)
+			inputs := panelInputs{board: d.Title, title: title, metrics: metrics}
 			for _, q := range p.Queries() {
 				inputs.addQuery(q.Expr)
 			}

@@ -67,6 +67,9 @@ func TestOptionalTermsHaveTheirOwnLabels(t *testing.T) {
 				continue
 			}
 			require.False(t, before.Minus || before.AtEnd(), "%s: %s must follow an increase that is added", k.Name, term.Metric.Name)
+			if term.Read == collectors.ReadChange { // The query adds a label.
+				continue
+			}
 			require.NotEqual(t, before.Metric.LabelNames(), term.Metric.LabelNames(), "%s: labels of %s", k.Name, term.Metric.Name)
 		}
 	}

@@ -77,6 +77,26 @@ func TestServiceLevelIsTheSameInEverySource(t *testing.T) {
 	}
 }
 
+// The chat of the last request times out on the next day.
+func TestServiceLevelCountsAWaitingUserOnTheDayOfTheRequest(t *testing.T) {
+	var l chatLog
+	l.handovers(logStart, "shop", time.Minute)
+	l.exchange(logStart.Add(14*time.Hour), "shop", "late", takeoverRequest)
+	evening := slices.Clone(l)
+	l.handovers(logStart.AddDate(0, 0, 1), "shop", time.Minute)
+	for name, stream := range map[string]*Events{
+		"at midnight": evening.on("web", logStart.Add(15*time.Hour)), "a day later": l.on("web", logStart.AddDate(0, 0, 2)),
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, source := range []Source{stream, historyOf(t, stream)} {
+				requireValues(t, mustMake(t, source, Options{Period: daysOfLog(0, 0)}), map[string]string{"Service level": "0.5"})
+			}
+		})
+	}
+	history := historyOf(t, l.on("web", logStart.AddDate(0, 0, 2)))
+	requireValues(t, mustMake(t, history, Options{Period: daysOfLog(1, 1)}), map[string]string{"Service level": "1"})
+}
+
 func TestServiceLevelIsUnknownInAChatLogWithoutTimes(t *testing.T) {
 	var l chatLog
 	l.handovers(logStart, "shop", 0, 0, 0, neverAccepted)
