@@ -43,7 +43,8 @@ type Cause struct {
 	Name     string // such as `topic "returns"`; empty if no single cause stands out
 	Evidence string // a sentence with figures
 
-	Topic, Tool string // the exact names of a topic and a tool in Name, if any
+	With     string // the attributes that select the chats of the cause, one on each line
+	MaxScore int    // the highest CSAT score that Evidence counts as a failure; 0 for other KPIs
 }
 
 // Headline returns the result of the search as a sentence, or "" if nothing is known.

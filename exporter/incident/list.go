@@ -4,7 +4,10 @@ import (
 	"cmp"
 	_ "embed"
 	"html/template"
+	"net/url"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -59,8 +62,8 @@ type botEntry struct {
 // causeGroup holds the incidents of a bot that have the same cause. The evidence is about the first incident.
 type causeGroup struct {
 	Cause
-	Since    time.Time // the earliest start
-	Symptoms [][]*row  // the incidents of a symptom differ only in their channels
+	Rows     []*row
+	Symptoms [][]*row // the incidents of a symptom differ only in their channels
 }
 
 type row struct {
@@ -115,7 +118,7 @@ func newBotEntry(rows []*row) botEntry {
 		symptoms, more := Shorten(groupBy(group, (*row).withoutChannel), max(room, 1)) // Every cause is visible.
 		room -= len(symptoms)
 		entry.MoreSymptoms += more
-		entry.Groups = append(entry.Groups, causeGroup{group[0].Cause, slices.MinFunc(group, compareStarts).Since, symptoms})
+		entry.Groups = append(entry.Groups, causeGroup{group[0].Cause, group, symptoms})
 	}
 	return entry
 }
@@ -138,6 +141,18 @@ func (r *row) withoutChannel() Subject {
 	s := r.Subject
 	s.Channel = ""
 	return s
+}
+
+// ChatsURL returns the address of the chats that the incident counts as failed, and that have its cause.
+func (r *row) ChatsURL() string {
+	query := url.Values{"bot": {r.Bot}, "channel": {r.Channel}, "from": {r.Since.Format(time.RFC3339)}, "failed": {r.KPI}}
+	if r.Cause.MaxScore > 0 {
+		query.Set("failed", r.KPI+":"+strconv.Itoa(r.Cause.MaxScore))
+	}
+	if r.Cause.With != "" {
+		query["with"] = strings.Split(r.Cause.With, "\n")
+	}
+	return "report?format=" + report.FormatChatsExcel + "&" + query.Encode()
 }
 
 // Format returns a value of the incident's KPI as text.

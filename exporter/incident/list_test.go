@@ -38,7 +38,7 @@ func texts(page, tags string) (list []string) {
 func TestListGroupsIncidentsByBotAndCause(t *testing.T) {
 	causes := map[string]Cause{
 		"web": {Name: `model "a"`, Evidence: "On the web."}, "app": {Name: `model "a"`, Evidence: "In the app."},
-		"sms": {Name: `topic "b"`, Evidence: "By SMS.", Topic: "b"}, "voice": {Evidence: "By voice."},
+		"sms": {Name: `topic "b"`, Evidence: "By SMS.", With: "topic b"}, "voice": {Evidence: "By voice."},
 	}
 	o := ListOptions{Zone: time.UTC, MaxBots: 2, Cause: func(s Subject) Cause { return causes[s.Channel] }}
 	recovering := rise("shop", "app", "handover")
@@ -100,36 +100,40 @@ func TestHeadingNamesTheReleasesWithinADayOfTheStart(t *testing.T) {
 	}
 }
 
-func TestTopicOrToolThatIsTheCauseLinksToItsChats(t *testing.T) {
-	const start = "report?format=chats-excel&chats=active&bot=a%26b&from=2026-03-02T11%3a00%3a00Z"
+func TestCauseLinksToTheFailedChatsOfEachIncident(t *testing.T) {
+	const onWeb = "report?format=chats-excel&bot=a%26b&channel=web&failed=handover&from=2026-03-02T12%3A00%3A00Z"
+	const inApp = "report?format=chats-excel&bot=a%26b&channel=app&failed=csat%3A4&from=2026-03-02T11%3A00%3A00Z"
+	const both = "&with=tool+a%2Bb%26bot%3Dc+%23&with=model+m"
 	for name, c := range map[string]struct {
 		cause        Cause
 		hasDownloads bool
-		want         string
+		want         []string
 	}{
-		"a tool":            {Cause{Name: "x", Tool: "a+b&bot=c #"}, true, start + "&tool=a%2bb%26bot%3dc%20%23"},
-		"a topic":           {Cause{Name: "x", Topic: "returns"}, true, start + "&any_topic=returns"},
-		"both":              {Cause{Name: "x", Topic: "returns", Tool: "orders"}, true, start + "&any_topic=returns&tool=orders"},
-		"a model":           {Cause{Name: "x"}, true, ""},
-		"downloads are off": {Cause{Name: "x", Tool: "orders"}, false, ""},
+		"two attributes":    {Cause{Name: "x", With: "tool a+b&bot=c #\nmodel m"}, true, []string{onWeb + both, inApp + both}},
+		"a release event":   {Cause{Name: "x"}, true, []string{onWeb, inApp}},
+		"no single cause":   {Cause{Evidence: "Figures."}, true, nil},
+		"downloads are off": {Cause{Name: "x", With: "tool orders"}, false, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			o := ListOptions{Zone: time.UTC, HasDownloads: c.hasDownloads, MaxBots: 1, Cause: func(Subject) Cause { return c.cause }}
-			earlier := rise("a&b", "app", "handover")
+			o := ListOptions{Zone: time.UTC, HasDownloads: c.hasDownloads, MaxBots: 1, Cause: func(s Subject) Cause {
+				c.cause.MaxScore = map[string]int{"csat": 4}[s.KPI]
+				return c.cause
+			}}
+			earlier := rise("a&b", "app", "csat")
 			earlier.Since = noon.Add(-time.Hour)
 			page := html.UnescapeString(render(t, o, rise("a&b", "web", "handover"), earlier))
-			assert.Equal(t, c.want, regexp.MustCompile(`report\?[^"]*`).FindString(page))
+			assert.Equal(t, c.want, regexp.MustCompile(`report\?[^"]*`).FindAllString(page, -1))
 		})
 	}
 }
 
 func TestNamesAndCausesStayText(t *testing.T) {
 	const markup = `"><img src=x>{{.}}`
-	cause := Cause{Name: markup, Evidence: markup, Topic: markup, Tool: markup}
+	cause := Cause{Name: markup, Evidence: markup, With: markup}
 	o := ListOptions{Zone: time.UTC, HasReport: true, HasDownloads: true, MaxBots: 1, Cause: func(Subject) Cause { return cause }}
 	page := render(t, o, Incident{Subject: Subject{Bot: markup, Channel: markup, Tool: markup, Segment: markup, Evaluator: markup}})
 	assert.NotContains(t, page, "<img")
-	assert.Contains(t, texts(page, "p"), "Likely cause: "+markup+". "+markup+" Download the matching open and closed chats for Excel")
+	assert.Contains(t, texts(page, "p"), "Likely cause: "+markup+". "+markup+" Download the affected chats for Excel:  on "+markup+".")
 }
 
 func TestLongListIsShortenedWithoutLosingACause(t *testing.T) {

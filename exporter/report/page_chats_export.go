@@ -24,12 +24,11 @@ var (
 // ChatFilter selects the chats of a download. An empty field matches all chats.
 type ChatFilter struct {
 	Feedback, Outcome, Topic, Segment string
-	AnyTopic, Tool                    string // a topic that the chat had at any time, and a tool that it called
 	// Active selects the chats that were active in the period, even if they are still open, instead of the chats that closed in it.
 	Active bool
 }
 
-// Matches reports whether the summary of a chat passes the filter. It does not check the fields AnyTopic, Tool and Active.
+// Matches reports whether the summary of a chat passes the filter. It does not check the field Active.
 func (f ChatFilter) Matches(c *session.Chat) bool {
 	fits := func(wanted, value string) bool { return wanted == "" || wanted == value }
 	fitsNames := fits(f.Topic, c.Topic) && fits(f.Segment, c.Segment)

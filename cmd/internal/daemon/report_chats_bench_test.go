@@ -21,7 +21,9 @@ func downloadsOfDays(b *testing.B, days int) chatDownloads {
 	for minute := range days * 1440 {
 		at := today.AddDate(0, 0, -days).Add(time.Duration(minute) * time.Minute)
 		if minute%3 != 0 {
-			events.WriteString(analysistest.TurnLines(at, fmt.Sprint("/b shop web c", minute), "", ""))
+			topic := fmt.Sprintf(`,"topic":"t%d"`, minute%5)
+			fallback := fmt.Sprintf(`,"fallback":%t`, minute%10 == 0)
+			events.WriteString(analysistest.TurnLines(at, fmt.Sprint("/b shop web c", minute), topic, fallback))
 			continue
 		}
 		for turn := range 4 {
@@ -51,6 +53,19 @@ func BenchmarkDownloadOfADay(b *testing.B) {
 				fromLong += timeOf(long, daysAgo[1])
 			}
 			b.ReportMetric(fromLong/fromShort, "long/short")
+		})
+	}
+}
+
+func BenchmarkDownloadOfACause(b *testing.B) {
+	cause := reportpage.ChatSelection{With: "topic t0", Failed: "fallback"}
+	incident := timetext.TimeRange{From: today.Add(-3 * time.Hour), To: today}
+	for _, days := range []int{1, 10, 100} {
+		downloads := downloadsOfDays(b, days)
+		b.Run(fmt.Sprint(days, " days"), func(b *testing.B) {
+			for b.Loop() {
+				require.NoError(b, downloads.Write(b.Context(), io.Discard, report.Pair{Bot: "shop", Channel: "web"}, incident, cause))
+			}
 		})
 	}
 }

@@ -127,11 +127,17 @@ func (b tab) texts(selector string) []string {
 // download clicks a link and returns the content of the file that the browser saves.
 func (b tab) download(link, extension string) string {
 	b.t.Helper()
+	return b.save(b.click("a", link), extension)
+}
+
+// save runs an action that starts a download, and returns the content of the file.
+func (b tab) save(action chromedp.Action[chromedp.Void], extension string) string {
+	b.t.Helper()
 	dir := b.t.TempDir()
 	_, err := chromedp.CallBrowser(b.ctx, cdpbrowser.SetDownloadBehavior,
 		cdpbrowser.SetDownloadBehaviorParams{Behavior: cdpbrowser.SetDownloadBehaviorBehaviorAllow, DownloadPath: dir})
 	require.NoError(b.t, err)
-	b.do(b.click("a", link))
+	b.do(action)
 	var content []byte
 	var files []string
 	proctest.Until(b.t, "the download has finished", func() bool {

@@ -1,14 +1,12 @@
 package browsertest
 
 import (
-	"encoding/csv"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -16,7 +14,6 @@ import (
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"golang.org/x/text/encoding/unicode"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -73,11 +70,7 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 		b := newTab(b.ctx, t)
 		b.load(chromedp.Navigate(demo.URL() + "/report?bot=shop&channel=web"))
 		counted := eval[int](b, `+document.querySelector('th:has([href$="only_negative"]) + td').dataset.value`)
-		utf16 := unicode.UTF16(unicode.LittleEndian, unicode.ExpectBOM).NewDecoder()
-		file := csv.NewReader(utf16.Reader(strings.NewReader(b.download("only negative", ".csv"))))
-		file.Comma = '\t'
-		rows, err := file.ReadAll()
-		require.NoError(t, err)
+		rows := readExcel(t, b.download("only negative", ".csv"))
 		require.Positive(t, counted)
 		assert.Len(t, rows[1:], counted)
 		assert.NotContains(t, rows[0], "user")

@@ -19,17 +19,16 @@ type Table struct {
 	Closed   timetext.TimeRange // if set, only chats that a report on this period counts as closed are written; but see Of.Active
 	Feedback []string           // if not empty, only chats with one of these values in the column "feedback" are written
 	Of       report.ChatFilter  // applies only together with Closed
+	Filter   Filter             // needs Rows.Prepare
 	Zone     *time.Location     // time zone of the start times
 	// Excel selects tab-separated UTF-16 instead of RFC 4180 CSV in UTF-8. Excel reads that format the
 	// same way everywhere, whereas its CSV delimiter and decimal separator depend on the reader's locale.
 	Excel bool
 }
 
-// selects reports whether the table has a row for the chat, apart from the filters that Rows.hasValue checks.
+// selects reports whether the table has a row for the chat, apart from the filters that Rows.passes checks.
 func (t Table) selects(c *Record) bool {
-	start := time.Unix(0, c.Start)
-	endsEarlier := !t.Span.To.IsZero() && !start.Before(t.Span.To)
-	if start.Before(t.Span.From) || endsEarlier {
+	if !isWithin(t.Span, c.Start) {
 		return false
 	}
 	if !t.Closed.To.IsZero() && (!t.isInPeriod(c) || !t.Of.Matches(&c.End)) {
@@ -42,24 +41,22 @@ func (t Table) selects(c *Record) bool {
 }
 
 // isInPeriod reports whether a user's chat closed in the period Closed, or was active in it if the table selects active chats.
+// If the table selects failures, it is enough that the chat can have failed in the period.
 func (t Table) isInPeriod(c *Record) bool {
 	closed := time.Unix(0, c.endedAt)
 	needsEnd := t.Of.Outcome != "" || t.Of.Feedback != ""
 	switch {
-	case !c.End.Started, needsEnd && !c.Ended:
+	case needsEnd && (!c.Ended || !c.End.Started):
+		return false
+	case t.Filter.Failed != nil:
+		return t.Filter.Failed.IsLate || !c.Ended || !closed.Before(t.Closed.From)
+	case !c.End.Started:
 		return false
 	case t.Of.Active:
 		return !time.Unix(0, c.Last).Before(t.Closed.From) && !time.Unix(0, c.Start).After(t.Closed.To)
 	default:
 		return closed.After(t.Closed.From) && !closed.After(t.Closed.To)
 	}
-}
-
-// hasValue reports whether a chat has a value of a dimension. An empty name matches all chats.
-func (r *Rows) hasValue(c *Record, d Dimension, name string) bool {
-	return name == "" || slices.ContainsFunc(c.Values, func(id uint32) bool {
-		return r.Values[id].Dimension == d && r.Values[id].Name == name
-	})
 }
 
 // Written counts the rows of an exported table.
@@ -74,7 +71,7 @@ type Written struct {
 func (r *Rows) eachSelected(table Table, write func(cells []any) error) (written Written, err error) {
 	numeric := r.numericColumns()
 	for _, c := range r.chats {
-		if !table.selects(c) || !r.hasValue(c, Topic, table.Of.AnyTopic) || !r.hasValue(c, Tool, table.Of.Tool) {
+		if !table.selects(c) || !r.passes(c, table.Filter) {
 			continue
 		}
 		written.Rows++

@@ -161,7 +161,7 @@ func (c *Cases) add(record *chats.Record, until time.Time) {
 		in := &record.Cases[i]
 		if in.Denominator > 0 && (q.measure.Item == "" || q.measure.Item == c.ItemOf(in.Counter)) {
 			amount := chats.InUnit(q.measure.PerChat.Numerator, in.Numerator)
-			add(judgedCase{at: in.At, amount: float32(amount), counter: in.Counter}, c.factorsOf(record, in))
+			add(judgedCase{at: in.At, amount: float32(amount), counter: in.Counter}, q.factorsOf(c.Reader, record, in))
 		}
 	}
 	if q.idleTimeout > 0 {
@@ -188,7 +188,7 @@ func (c *Cases) add(record *chats.Record, until time.Time) {
 			continue
 		}
 		in := judgedCase{at: q.timeOf(record), amount: float32(numerator.In(record)), counter: numerator.ID, ending: endingOf(record)}
-		add(in, c.factorsOf(record, &chats.Case{Turn: record.Turn}))
+		add(in, q.factorsOf(c.Reader, record, &chats.Case{Turn: record.Turn}))
 	}
 }
 
@@ -298,25 +298,25 @@ func (c *Cases) finish() {
 
 // factorsOf returns the IDs of the attributes, such as the channel, topic or model, that may
 // explain why a chat, reply or call failed.
-func (c *Cases) factorsOf(chat *chats.Record, in *chats.Case) []uint32 {
+func (q *Question) factorsOf(r *chats.Reader, chat *chats.Record, in *chats.Case) []uint32 {
 	ids := chat.Values
-	if !c.question.perTurn {
+	if !q.perTurn {
 		if chat.BeforeHandover > 0 { // values that appear after a handover cannot have caused it
 			ids = ids[:chat.BeforeHandover]
 		}
-		if c.question.lastDimension == 0 {
+		if q.lastDimension == 0 {
 			return ids
 		}
-		return slices.DeleteFunc(slices.Clone(ids), func(n uint32) bool { return c.Values[n].Dimension > c.question.lastDimension })
+		return slices.DeleteFunc(slices.Clone(ids), func(n uint32) bool { return r.Values[n].Dimension > q.lastDimension })
 	}
 	turn := in.Turn
 	list := make([]uint32, 0, 12)
 	for _, n := range ids {
-		if appliesToTurn(turn, n, c.Values[n].Dimension) {
+		if appliesToTurn(turn, n, r.Values[n].Dimension) {
 			list = append(list, n)
 		}
 	}
-	if c.question.calls {
+	if q.calls {
 		return append(list, slices.DeleteFunc(slices.Clone(in.Called[:]), func(id uint32) bool { return id == 0 })...)
 	}
 	return append(list, turn.Values...)

@@ -37,26 +37,17 @@ func (c *Cases) Summarize(channel string, since, until time.Time) incident.Cause
 	if cause == nil {
 		return incident.Cause{}
 	}
+	answer := cmp.Or(cause.Separate, &a)
 	if cause.OneUser {
-		return incident.Cause{Name: oneUser, Evidence: a.evidenceFor(cause)}
+		return incident.Cause{Name: oneUser, Evidence: a.evidenceFor(cause), MaxScore: answer.Question.maxScore()}
 	}
 	if !cause.Values.isSpecific() {
 		cause.Values = nil
 	}
 	return incident.Cause{
-		Name: c.publicName(cause.Values) + cause.qualifier(), Evidence: cmp.Or(cause.Separate, &a).evidenceFor(cause),
-		Topic: c.publicValue(cause.Values, chats.Topic), Tool: c.publicValue(cause.Values, chats.Tool),
+		Name: c.publicName(cause.Values) + cause.qualifier(), Evidence: answer.evidenceFor(cause),
+		With: strings.Join(c.filterOf(cause), "\n"), MaxScore: answer.Question.maxScore(),
 	}
-}
-
-// publicValue returns the name of a dimension's value among the attributes, or "" if there is none or it can identify a user.
-func (c *Cases) publicValue(values Attributes, d chats.Dimension) string {
-	for _, v := range values.withoutImplied() {
-		if v.Dimension == d && c.hasManyUsers(v) {
-			return v.Name
-		}
-	}
-	return ""
 }
 
 // evidenceFor returns the figures of a cause, for a reader who does not see the rest of the answer.

@@ -118,7 +118,7 @@ func TestEachChannelGetsItsOwnCause(t *testing.T) {
 	const inApp = "100% of 10 matching CSAT ratings were 4 or lower on the 5-point scale, compared with 0% before."
 	for range 2 {
 		assert.Equal(t, `topic "a"`, cases.Summarize("web", hour("8"), hour("10")).Name)
-		assert.Equal(t, incident.Cause{Name: `topic "b"`, Evidence: inApp, Topic: "b"}, cases.Summarize("app", hour("8"), hour("10")))
+		assert.Equal(t, incident.Cause{Name: `topic "b"`, Evidence: inApp, With: "topic b", MaxScore: 4}, cases.Summarize("app", hour("8"), hour("10")))
 		assert.Zero(t, cases.Summarize("kiosk", hour("8"), hour("10")))
 	}
 }
@@ -196,18 +196,20 @@ func TestShortFileIsNotCutBeforeItsStart(t *testing.T) {
 	assert.Equal(t, whole.Now, found.Now)
 }
 
-func TestSummaryHasTheExactNameOfATopicOrToolOnlyIfManyUsersHaveIt(t *testing.T) {
-	for name, c := range map[string]struct{ traffic, topic, tool string }{
-		"topic":     {"8-10 20 topic=a<b> ask fallback", "a<b>", ""},
-		"tool":      {"8-10 20 ask tool:orders:timeout fallback", "", "orders"},
-		"two users": {"8-10 50 user=anna topic=anna ask fallback\n8-10 50 user=ben topic=anna ask fallback", "", ""},
+func TestSummaryHasTheExactAttributesOnlyIfManyUsersHaveThem(t *testing.T) {
+	const healthy = "0-10 300 ask reply\n"
+	for name, c := range map[string]struct{ traffic, want string }{
+		"topic":         {healthy + "8-10 20 topic=a<b> ask fallback", "topic a<b>"},
+		"tool":          {healthy + "0-10 50 ask tool:orders reply\n8-10 20 ask tool:orders:timeout fallback", "tool orders: timeout"},
+		"full release":  {"0-8 200 version=1 ask reply\n8-10 25 version=2 ask reply\n8-10 25 version=2 ask fallback", "version 2"},
+		"release event": {healthy + "8-8.1 3 custom:release\n8-10 40 ask fallback", ""},
+		"two users":     {healthy + "8-10 50 user=anna topic=anna ask fallback\n8-10 50 user=ben topic=anna ask fallback", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			cases, _ := explainExample(t, "Fallback rate --from=8\n0-10 300 ask reply\n"+c.traffic)
+			cases, _ := explainExample(t, "Fallback rate --from=8\n"+c.traffic)
 			got := cases.Summarize("web", hour("8"), hour("10"))
 			assert.NotEmpty(t, got.Name)
-			assert.Equal(t, c.topic, got.Topic)
-			assert.Equal(t, c.tool, got.Tool)
+			assert.Equal(t, c.want, got.With)
 		})
 	}
 }

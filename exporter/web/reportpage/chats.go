@@ -21,7 +21,9 @@ const formatChats = "chats"
 // ChatSelection selects the chats and the format of a download.
 type ChatSelection struct {
 	report.ChatFilter
-	Excel bool
+	With   string // the attributes that the chats must have, one on each line
+	Failed string // the KPI by which the chats must have failed
+	Excel  bool
 }
 
 // ChatDownloads provides the chats that a report counts. Clients see an error only if it is an *Error.
@@ -90,6 +92,6 @@ func (r *Reporter) exportChats(ctx context.Context, s selection) (reportResult, 
 	var file bytes.Buffer
 	err = r.cfg.Downloads.Write(ctx, &file, report.Pair{Bot: s.bot, Channel: s.channel}, period.TimeRange, s.chats)
 	of := s.chats
-	name := fileName("bot-chats", period.Since(since), s.bot, s.channel, of.Segment, of.Topic, of.AnyTopic, of.Tool, of.Outcome, of.Feedback)
+	name := fileName("bot-chats", period.Since(since), s.bot, s.channel, of.Segment, of.Topic, of.With, of.Failed, of.Outcome, of.Feedback)
 	return reportResult{files: map[string][]byte{"csv": file.Bytes()}, fileName: name}, err
 }

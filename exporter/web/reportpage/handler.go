@@ -20,6 +20,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
+	"github.com/bot-exporter/bot-exporter/exporter/util/console"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
@@ -184,8 +185,8 @@ func parseReportRequest(r *http.Request) (reportRequest, error) {
 	q.isChats = q.format == formatChats || q.chats.Excel
 	if q.isChats {
 		q.chats.ChatFilter = report.ChatFilter{Feedback: get("feedback"), Outcome: get("outcome"), Topic: get("topic"), Segment: get("segment")}
-		q.chats.AnyTopic = get("any_topic")
-		q.chats.Tool = get("tool")
+		q.chats.With = joinAttributes(values["with"], get("any_topic"), get("tool"))
+		q.chats.Failed = get("failed")
 		q.chats.Active = get("chats") == "active"
 	} else if contentTypes[q.format] == "" {
 		err = fmt.Errorf(`invalid "format": expected html, csv, page.csv, json, chats or chats-excel, but got %q`, q.format)
@@ -197,6 +198,20 @@ func parseReportRequest(r *http.Request) (reportRequest, error) {
 	}
 	q.browser = q.format == "html" && strings.Contains(r.Header.Get("Accept"), "text/html")
 	return q, err
+}
+
+// joinAttributes returns the value of ChatSelection.With. The topic and the tool are optional.
+func joinAttributes(with []string, topic, tool string) string {
+	if topic != "" {
+		with = append(with, "topic "+topic)
+	}
+	if tool != "" {
+		with = append(with, "tool "+tool)
+	}
+	for i := range with {
+		with[i] = console.Printable(with[i])
+	}
+	return strings.Join(with, "\n")
 }
 
 // controls returns the state of the page's picker. Its menus list the bots and channels that the

@@ -14,7 +14,9 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/inputflags"
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/exporter/analysis/why"
 	"github.com/bot-exporter/bot-exporter/exporter/input"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/util/console"
@@ -38,6 +40,12 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 	feedbackFlag := cmd.Flag("feedback", "Include only closed chats with this mix of thumbs up and thumbs down: "+
 		strings.Join(report.FeedbackTypes, ", ")+". Separate several types with commas or repeat the flag.").
 		PlaceHolder("TYPE").NoEnvar().Strings()
+	with := cmd.Flag("with", "Include only chats with this attribute, such as 'version 1.5', 'model gpt-5' or 'tool orders: timeout'. "+
+		"It can be of any kind that the why command names as a cause. Repeat the flag to require several.").
+		PlaceHolder("ATTRIBUTE").NoEnvar().Strings()
+	failed := cmd.Flag("failed", "Include only chats that this KPI counts as failed: "+strings.Join(collectors.CauseKPI.Values, ", ")+
+		". For csat, that is a score of up to 3, or up to N with csat:N. --with, --from and --to then apply to the failure.").
+		PlaceHolder("KPI").NoEnvar().String()
 	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		feedback, err := parseFeedback(*feedbackFlag)
 		if err != nil {
@@ -53,7 +61,16 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		if err != nil {
 			return 2, err
 		}
+		table := chats.Table{Feedback: feedback, Zone: in.Config.KPIs.Session.Location, Excel: format == "excel"}
+		table.Filter, err = why.ParseFilter(*with, *failed, span)
+		if err != nil {
+			return 2, err
+		}
+		if *failed == "" {
+			table.Span = span
+		}
 		rows, set := chats.NewRows(in.Config.KPIs)
+		rows.Prepare(table.Filter)
 		rows.Bot = flags.Bot
 		rows.Channel = flags.Channel
 		rows.Segment = flags.Segment
@@ -78,15 +95,18 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			if format == "json" {
 				write = rows.WriteJSON
 			}
-			written, err = write(w, chats.Table{Span: span, Feedback: feedback, Zone: in.Config.KPIs.Session.Location, Excel: format == "excel"})
+			written, err = write(w, table)
 			return err
 		})
 		if err == nil && written.Rows == 0 {
-			wanted := "chats"
-			if feedback != nil {
-				wanted = "closed chats with this feedback"
+			wanted := "chats started"
+			switch {
+			case len(*with) > 0 || *failed != "":
+				wanted = "chats match the filters"
+			case feedback != nil:
+				wanted = "closed chats with this feedback started"
 			}
-			fmt.Fprintf(std.Err, "No %s started in the selected period. The available events are %s.\n", wanted, read.Stored)
+			fmt.Fprintf(std.Err, "No %s in the selected period. The available events are %s.\n", wanted, read.Stored)
 		}
 		if err == nil && written.NotStarted > 0 {
 			fmt.Fprintf(std.Err, "Rows without an initiator, which are no chats because the user never took part or continued "+

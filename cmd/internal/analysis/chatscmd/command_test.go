@@ -47,3 +47,33 @@ func TestChatsSelectsWholeChatsByTheirFirstSegment(t *testing.T) {
 	_, _, err = commandtest.RunScript(t, &s, Command, "--segment= ")
 	require.ErrorContains(t, err, "to include all chats, omit the flag")
 }
+
+func TestChatsSelectsByAttributeAndByTheTimeOfAFailure(t *testing.T) {
+	t.Setenv("GOGC", "100")
+	var s analysistest.Script
+	midnight := analysistest.ScriptStart
+	s.Event(midnight.Add(-2*time.Minute), "overnight", "ada", "message.user", `,"topic":"a, b"`)
+	s.Event(midnight.Add(-time.Minute), "earlier", "bob", "message.user", `,"topic":"a, b"`)
+	s.Event(midnight.Add(-time.Minute), "earlier", "bob", "message.bot", `,"fallback":true`)
+	s.Event(midnight.Add(time.Minute), "overnight", "ada", "message.bot", `,"fallback":true`)
+	s.Event(midnight.Add(2*time.Minute), "answered", "cy", "message.user", `,"topic":"a, b"`)
+	s.Event(midnight.Add(3*time.Minute), "other", "dan", "message.user", `,"topic":"a"`)
+	s.Event(midnight.Add(3*time.Minute), "other", "dan", "message.bot", `,"fallback":true`)
+	ids := func(args ...string) (list []string) {
+		out, _, err := commandtest.RunScript(t, &s, Command, append(args, "--format=json", "--from="+midnight.Format(time.RFC3339))...)
+		require.NoError(t, err)
+		var rows []struct{ Chat string }
+		require.NoError(t, json.Unmarshal([]byte(out), &rows))
+		for _, row := range rows {
+			list = append(list, row.Chat)
+		}
+		return list
+	}
+	require.ElementsMatch(t, []string{"answered"}, ids("--with=topic a, b"))
+	require.ElementsMatch(t, []string{"overnight", "other"}, ids("--failed=fallback"))
+	require.ElementsMatch(t, []string{"overnight"}, ids("--failed=fallback", "--with=topic a, b"))
+	require.Empty(t, ids("--with=topic a", "--with=topic a, b"))
+
+	_, _, err := commandtest.RunScript(t, &s, Command, "--with=topic=a")
+	require.ErrorContains(t, err, `invalid attribute "topic=a"`)
+}
