@@ -27,7 +27,7 @@ func TestCheckReportsEmptyPanelsAndFailedQueries(t *testing.T) {
 	p := startPrometheus(t, proctest.Tool(t, "PROMETHEUS"), dir, filepath.Join(dir, "data"))
 	var out strings.Builder
 	require.ErrorContains(t, run(t.Context(), []string{"check", "--prometheus.url", p.URL()}, &out, io.Discard), "no panel has data")
-	require.Regexp(t, `(?m)^Users +7 +\d+\.\d  .*New users over time, `, out.String())
+	require.Regexp(t, `(?m)^Users +6 +\d+\.\d  .*New users over time, `, out.String())
 	require.ErrorContains(t, run(t.Context(), []string{"check", "--selector=a=", "--prometheus.url", p.URL()}, &out, io.Discard), "expected label matchers such as")
 
 	all, err := dashboards.All(dashboards.Defaults())
