@@ -82,7 +82,7 @@ var (
 // FeedbackBaseline observes the first rating of each response, unless it is neutral.
 var FeedbackBaseline = &Baseline{
 	Spec: baseline.Spec{
-		Name: "negative_feedback", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Repeats: true,
+		Name: "negative_feedback", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.08, Repeats: true, MayOmitSuccesses: true,
 		Causes: llmOutage, Aftermath: time.Hour,
 		Threshold: baseline.Threshold{Value: 0.4, Window: 24 * time.Hour},
 	},

@@ -52,11 +52,18 @@ func openingRate(days []lesson, number int64, hour int, rates *rhythm) float64 {
 	if len(days) >= daysPerWeek || seenOn(time.Tuesday, time.Wednesday, time.Thursday) || hour >= mondayInAmerica && seenOn(time.Monday) {
 		return 0
 	}
-	followsWeekend := isMidweek(number) && slices.ContainsFunc(days, isWeekend) && !seenOn(time.Friday)
-	if followsWeekend || sizeOf(days) < enoughForRhythm || rates.lowestStretch() < closedRate {
+	if sizeOf(days) < enoughForRhythm {
 		return 1
 	}
-	return min(factor*slices.Max(rates[:]), 1)
+	// Without a limit, a failure in these hours would be learned as usual.
+	const maxJump = 0.45 // share of the way to 100%
+	highest := slices.Max(rates[:])
+	limit := highest + maxJump*(1-highest)
+	followsWeekend := isMidweek(number) && slices.ContainsFunc(days, isWeekend) && !seenOn(time.Friday)
+	if followsWeekend || rates.lowestStretch() < closedRate {
+		return limit
+	}
+	return min(factor*highest, limit)
 }
 
 // lowestStretch returns the lowest average of six consecutive hours.

@@ -86,14 +86,14 @@ func TestLuckyFirstDaysOfASmallBotAreNotKept(t *testing.T) {
 }
 
 // officeBot returns the traffic of a bot that hands over only in office hours. The offset of its time zone is in hours.
-func officeBot(born, offset int) func(hour int) (int, float64) {
+func officeBot(born, offset int, rate float64) func(hour int) (int, float64) {
 	return func(hour int) (int, float64) {
 		local := hour + offset
 		switch {
 		case hour < born:
 			return 0, 0
 		case local/24%7 < 5 && local%24 >= 8 && local%24 < 18:
-			return 60, 0.8
+			return 60, rate
 		}
 		return 20, 0.02
 	}
@@ -101,8 +101,17 @@ func officeBot(born, offset int) func(hour int) (int, float64) {
 
 func TestHelpDeskMayOpenAfterALaunchAtAnyTime(t *testing.T) {
 	for born := 0; born < hoursPerWeek; born += 11 {
-		l := live(t, born+9*24, officeBot(born, 0))
+		l := live(t, born+9*24, officeBot(born, 0, 0.45))
 		assert.NotContains(t, l.incident, true, "launch in hour %d", born)
+		assert.NotContains(t, l.applies, true, "launch in hour %d", born)
+	}
+}
+
+// The first opening of this help desk looks like a failure.
+func TestBotThatHandsOverMostChatsInOfficeHoursIsQuietAfterItsFirstWeek(t *testing.T) {
+	for born := 0; born < hoursPerWeek; born += 11 {
+		l := live(t, born+15*24, officeBot(born, 0, 0.8))
+		assert.NotContains(t, l.incident[born+hoursPerWeek:], true, "launch in hour %d", born)
 		assert.NotContains(t, l.applies, true, "launch in hour %d", born)
 	}
 }
@@ -113,7 +122,7 @@ const friday, saturday, sunday = 4 * 24, 5 * 24, 6 * 24
 func TestOfficeHoursThatFallOnAWeekendInUTCOpenNoIncident(t *testing.T) {
 	for zone, offset := range map[string]int{"Auckland": 13, "Sydney": 10, "Los Angeles": -8} {
 		for _, born := range []int{friday + 10, saturday + 10} {
-			l := live(t, born+5*24, officeBot(born, offset))
+			l := live(t, born+5*24, officeBot(born, offset, 0.4))
 			assert.NotContains(t, l.incident, true, "launch in %s in hour %d", zone, born)
 		}
 	}
@@ -129,6 +138,10 @@ func TestRiseInTheFirstWeekendIsFoundAndNotLearned(t *testing.T) {
 		"40% to 90% on Saturday":       {friday + 9, saturday + 8, 0.4, 0.9},
 		"on Sunday":                    {friday + 9, sunday + 10, 0.05, 0.6},
 		"after a launch on Saturday":   {saturday + 9, sunday + 10, 0.05, 0.6},
+		"on Sunday evening":            {friday + 9, sunday + 20, 0.05, 0.6},
+		"early on Monday":              {saturday + 9, sunday + 26, 0.25, 0.7},
+		"at dawn on Monday":            {saturday + 9, sunday + 30, 0.12, 0.95},
+		"on Monday morning":            {saturday + 9, sunday + 33, 0.12, 0.95},
 		"after a launch late Thursday": {friday - 4, saturday + 8, 0.05, 0.6},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -145,6 +158,19 @@ func TestRiseInTheFirstWeekendIsFoundAndNotLearned(t *testing.T) {
 			assert.NotContains(t, l.incident[c.rise+6:], false)
 		})
 	}
+}
+
+func TestThresholdAppliesOnlyAfterASuccessIfSuccessesMayBeOmitted(t *testing.T) {
+	spec := &Spec{Scale: Rate, Tests: []Test{Worse}, MayOmitSuccesses: true, Threshold: Threshold{Value: 0.4, Window: 24 * time.Hour}}
+	s := new(Monitor).Add(spec, "shop", "web")
+	now := atHour(monday)
+	s.Learn(now, 99, 99)
+	assert.False(t, s.ThresholdApplies(now))
+	assert.Zero(t, s.Recent(now), "an alert that is already firing must resolve")
+
+	s.Learn(now, 1, 0)
+	assert.True(t, s.ThresholdApplies(now))
+	assert.InDelta(t, 0.99, s.Recent(now), 1e-9)
 }
 
 func TestThresholdAppliesWhileTheRateIsImplausible(t *testing.T) {

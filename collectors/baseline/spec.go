@@ -37,6 +37,8 @@ type Spec struct {
 	Repeats bool
 	// DoubtsBadStart says that a subject that fails almost always from its start has an incident. See bad_start.go.
 	DoubtsBadStart bool
+	// MayOmitSuccesses says that some bots report only failures, as a widget with only a thumbs-down does.
+	MayOmitSuccesses bool
 	// MayRetire says that a subject without observations has been removed, as a tool can be, so that its incident is over.
 	MayRetire bool
 	// Presence says that the rate counts events that are supposed to happen, such as ratings per chat.

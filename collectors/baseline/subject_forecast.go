@@ -35,7 +35,8 @@ func (s *Subject) forecast() *forecast {
 		return f
 	}
 	earlier := s.beforeIncident.get(p, f.from, start)
-	if !earlier.known || change.count > maxObservations*earlier.size {
+	observations := p.during(f.from, start).size // unlike the forecast's size, this includes a first weekend
+	if !earlier.known || change.count > maxObservations*observations {
 		return f
 	}
 	if wasLuck := change.size()*earlier.size < missingByChance; wasLuck {

@@ -25,10 +25,20 @@ func (s *Subject) ThresholdApplies(now int64) bool {
 		return !s.hasExpectedBacklog(minuteOf(now))
 	case s.spec.Presence: // the threshold belongs to an alert with another name, which may have another receiver
 		return !s.hasResumedSince(windowStart)
-	case s.detectors[0].incident.wasOpenSince(windowStart), s.wasFixedWithPeerSince(windowStart):
+	case s.detectors[0].incident.wasOpenSince(windowStart), s.wasFixedWithPeerSince(windowStart), s.omitsSuccesses():
 		return false
 	}
 	return t.Exempts == nil || !t.Exempts(s.profile, t)
+}
+
+// omitsSuccesses reports whether the subject's rate means nothing, because its profile has only failures.
+func (s *Subject) omitsSuccesses() bool {
+	if !s.spec.MayOmitSuccesses {
+		return false
+	}
+	hasSuccess := false
+	s.profile.eachHour(func(_ int64, t *tally) { hasSuccess = hasSuccess || t.count > t.sum })
+	return !hasSuccess
 }
 
 // hasResumedSince reports whether missing events returned after a minute, and have not been clearly below half their usual rate since.
@@ -119,10 +129,10 @@ func TooFewRatings(p *Profile, t *Threshold) bool {
 }
 
 // Recent returns the average of the KPI since it last changed clearly, over at most a week. It is 0 after a week without
-// observations. It leaves out an incident that is over, and a quiet night does not change it, so a rule can use it to decide
-// whether its alert has to continue.
+// observations, or if the subject reports only failures. It leaves out an incident that is over, and a quiet night does not
+// change it, so a rule can use it to decide whether its alert has to continue.
 func (s *Subject) Recent(now int64) float64 {
-	if minuteOf(now)-minuteOf(s.last) > maxIdle {
+	if minuteOf(now)-minuteOf(s.last) > maxIdle || s.omitsSuccesses() {
 		return 0
 	}
 	in := &s.detectors[0].incident

@@ -125,7 +125,7 @@ func firstWeekStories() []story {
 			goals:   []goal{findsAt(rateHigh, tuesday+week), findsAt("CSATDropped", tuesday+week)}},
 		{name: "desk-in-america", alerts: handoverAlerts, born: 5*day + 19*hour, watched: days(5, 21),
 			changes: with(inTimeZone(-8*hour, helpDesk, whileDeskIsOpen(handoverRate(0.8)))),
-			goals:   []goal{quietIn(anyAlert, always)}},
+			goals:   []goal{quietIn(anyAlert, period{0, week}), quietIn(anyAlert, from(8*day)), notFiringAt(anyAlert, 9*day)}},
 		{name: "friday-launch-and-incident", alerts: handoverAlerts, born: 4*day + 4*hour, watched: days(4, 9),
 			changes: with(sixHours(8*day+11*hour, handoverRate(0.5))),
 			goals:   []goal{quietIn(anyAlert, days(0, 8)), findsAt(rateHigh, 8*day+11*hour)}},
@@ -136,14 +136,27 @@ func firstWeekStories() []story {
 	stories = append(stories, story{name: "hands-over-by-design", alerts: handoverAlerts, sizes: []int{500}, watched: days(0, 30),
 		changes: with(handoverRate(0.9)),
 		goals:   []goal{firingAt(rateHigh, 20*day), notFiringAt(anyAlert, 23*day), quietIn(anyAlert, from(2*day))}})
+	for name, c := range map[string]struct {
+		born, rise    int
+		before, after float64
+	}{
+		"first-sunday-night-5-60":  {4*day + 9*hour, 6*day + 20*hour, 0.05, 0.6},
+		"first-sunday-night-25-70": {5*day + 9*hour, week + 2*hour, 0.25, 0.7},
+		"first-monday-12-95":       {5*day + 9*hour, week + 9*hour, 0.12, 0.95},
+	} {
+		stories = append(stories, story{name: name, alerts: handoverAlerts, sizes: []int{1000}, born: c.born, watched: days(4, 10),
+			changes: with(handoverRate(c.before), during(from(c.rise), handoverRate(c.after))),
+			goals:   []goal{quietIn(anyAlert, period{0, c.rise}), sends(fired, rateHigh, lasting(c.rise, 8*hour)), firingAt(rateHigh, c.rise+2*day)}})
+	}
 	// These launches fall on each day of the week, at different times.
 	for born := 9 * hour; born < week; born += day + 5*hour/2 {
 		name := timeOf(born).Format("Mon-15")
 		watched := period{born, born + 15*day}
-		for _, rate := range []float64{0.18, 0.45, 0.8} {
+		// A first opening with a jump to 80% looks like a failure, so it may alert in the first week.
+		for rate, quiet := range map[float64]period{0.18: always, 0.45: always, 0.8: from(born + week)} {
 			stories = append(stories, story{name: fmt.Sprintf("desk-%.0f-%s", 100*rate, name), alerts: handoverAlerts, born: born, watched: watched,
 				changes: with(helpDesk, whileDeskIsOpen(handoverRate(rate))),
-				goals:   []goal{quietIn(anyAlert, always)}})
+				goals:   []goal{quietIn(anyAlert, quiet), notFiringAt(anyAlert, born+week)}})
 		}
 		stories = append(stories, story{name: "broken-" + name, alerts: handoverAlerts, born: born, watched: lasting(born, 4*day),
 			changes: with(during(period{0, born + 2*day}, handoverRate(0.91))),
