@@ -28,7 +28,9 @@ func (sel selection) eventsMissing(Common) {
 			missing := missingEvents[b.Name]
 			incident := incidentAlert{baseline: b, test: baseline.Collapse, prefix: botChannelPrefix, problem: missing.problem}
 			a := incident.rule(sel, Alert{Meaning: "Events that usually follow the bot's chats have stopped."})
-			a.Expr = incident.unlessHoliday(sel, a.Expr)
+			if b.Queue { // only a help desk closes, and the other events follow the number of chats
+				a.Expr = incident.unlessHoliday(sel, a.Expr)
+			}
 			a.Description = missing.impact
 			a.Suffix = m.Name
 			a.linkStart = "" // the start is only the time of the last event, so the link shows a day

@@ -198,10 +198,10 @@ func exporterAlerts() []alertSpec {
 			Threshold: "the exporter last saved its counters to disk more than {above} ago",
 		}),
 		singleRule("BotReplicasDiverged", Common{Severity: warning, For: 5 * minute}, replicasDiverged, Alert{
-			Summary: "Job {{ $labels.job }}: replicas counted differently, so their KPIs may disagree.",
+			Summary:     "Job {{ $labels.job }}: replicas counted differently, so their KPIs may disagree.",
 			Description: "They differ at stream message {{ $value }}. If they read different streams, give them different jobs.",
-			Meaning:   "Two replicas got different results from the same messages, or do not read the same messages.",
-			Threshold: "replicas differ in their state at one stream position, or stay at different positions",
+			Meaning:     "Two replicas got different results from the same messages, or do not read the same messages.",
+			Threshold:   "replicas differ in their state at one stream position, or stay at different positions",
 		}),
 		singleRule("BotConfigReloadFailed", Common{Severity: warning, For: 5 * minute},
 			func(sel selection, s Common) promql.Expr { return sel.last(self.ConfigReloaded).Where("==", 0) }, Alert{

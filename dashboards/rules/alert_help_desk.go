@@ -61,11 +61,6 @@ func (d deskHours) unlessWorking(sel selection, a *Alert, s Share) {
 	missedMost := accepted.EachOver("min_over_time", (a.period+day/2).window()).Where(">", 0).Where("<", round(1-s.Above))
 	deskAlerts := sel.firing(waitLong, unanswered, "BotEventsMissing").Is(alertModule, "handover").Is(alertSeverity, s.Severity)
 	isExcused := wasClosed.Unless(missedMost).Or(deskAlerts.EachOver("last_over_time", lately))
-	if len(sel.cfg.Holidays) > 0 { // a desk that closed early seems to miss most requests until it opens again
-		closedEarly := acceptances.leftFromHoliday(sel)
-		works = works.Or(closedEarly)
-		isExcused = isExcused.Or(closedEarly.Over("last_over_time", lately, (15 * minute).window()))
-	}
 	a.Expr = a.Expr.Unless(works.And(isExcused, sel.perBot()...), sel.perBot()...)
 	a.comment = "A help desk that works now is exempt if it missed the requests while it was closed, or has had an alert."
 	a.Threshold += ". Requests outside office hours do not fire it, and neither does a problem that has alerted and is over"

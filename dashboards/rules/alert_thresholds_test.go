@@ -120,7 +120,7 @@ func TestSettingsDecideWhetherAConditionApplies(t *testing.T) {
 // The holiday lasts from hour 24 until hour 48.
 func TestHolidayMutesAnAlertOnlyUntilItsEffectsAreOver(t *testing.T) {
 	const (
-		ratings   = `bot_baseline_deviation{kpi="ratings",direction="down"} 0x29 `
+		desk      = `bot_baseline_deviation{kpi="acceptances",direction="down"} 0x29 `
 		usualFrom = `; bot_silence_usual_hourly_messages{onset="any"} 0x55 100x20; ` + userMessages + "1000x80" // users are due at 08:00
 		never     = Duration(0)
 	)
@@ -129,13 +129,13 @@ func TestHolidayMutesAnAlertOnlyUntilItsEffectsAreOver(t *testing.T) {
 		step, until, firesAt Duration
 	}{
 		// The deviation must reach 1.2 times its value at the end of the holiday, plus 0.5.
-		"a few more events are missing":     {"BotEventsMissing", ratings + "1.5x19 2.25x9", hour, 54 * hour, never},
-		"clearly more events are missing":   {"BotEventsMissing", ratings + "1.5x19 2.35x9", hour, 54 * hour, 50 * hour},
-		"a slight incident on the holiday":  {"BotEventsMissing", ratings + "1.1x19 1.5x9", hour, 54 * hour, never},
-		"no incident on the holiday":        {"BotEventsMissing", ratings + "0.9x17 1.5x9", hour, 54 * hour, 48 * hour},
-		"the incident weakens":              {"BotEventsMissing", ratings + "2x19 1.1x1 2x9", hour, 54 * hour, never},
-		"a new incident follows":            {"BotEventsMissing", ratings + "2x19 0.9x1 2x9", hour, 54 * hour, 52 * hour},
-		"the incident lasts four more days": {"BotEventsMissing", ratings + "2x120", hour, 146 * hour, 144 * hour},
+		"a few more events are missing":     {"BotEventsMissing", desk + "1.5x19 2.25x9", hour, 54 * hour, never},
+		"clearly more events are missing":   {"BotEventsMissing", desk + "1.5x19 2.35x9", hour, 54 * hour, 50 * hour},
+		"a slight incident on the holiday":  {"BotEventsMissing", desk + "1.1x19 1.5x9", hour, 54 * hour, never},
+		"no incident on the holiday":        {"BotEventsMissing", desk + "0.9x17 1.5x9", hour, 54 * hour, 48 * hour},
+		"the incident weakens":              {"BotEventsMissing", desk + "2x19 1.1x1 2x9", hour, 54 * hour, never},
+		"a new incident follows":            {"BotEventsMissing", desk + "2x19 0.9x1 2x9", hour, 54 * hour, 52 * hour},
+		"the incident lasts four more days": {"BotEventsMissing", desk + "2x120", hour, 146 * hour, 144 * hour},
 
 		// A silence of over 12 hours is muted until noon.
 		"silent since 19:00": {"BotTrafficStopped", "bot_silence_seconds 0x42 0+3600x30" + usualFrom, hour, 62 * hour, 60 * hour},

@@ -285,6 +285,8 @@ func shouldInhibit(source, target map[string]string) bool {
 		return target["severity"] != critical
 	case isIdleDesk(source) && target["alertname"] == "BotEventsMissing":
 		return source["module"] == target["module"] && source["severity"] != info
+	case name == "BotEventsMissing" && target["alertname"] == unanswered:
+		return source["module"] == "handover" && target["severity"] != critical
 	case source["state"] != "", name != target["alertname"]:
 		return false
 	case source["outcome"] != target["outcome"], source["instance"] != target["instance"]:

@@ -298,13 +298,16 @@ inhibit_rules:
   - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"', 'severity="critical"']
     target_matchers: ['alertname="BotSegmentUnhealthy"', 'module!=""', 'outcome="abandoned"', 'severity="critical"']
     equal: [cluster, namespace, job, bot, channel]
-  # Missing events notify once. An outage of the bot or of the help desk explains them.
+  # Missing events notify once. An outage of the bot or of the help desk explains them, and they explain missed requests.
   - source_matchers: ['alertname=~"BotSilent|BotTrafficStopped"', 'severity!="info"']
     target_matchers: ['alertname="BotEventsMissing"', 'module!=""', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotHandoverWaitLong"', 'window="now"', 'severity!="info"']
     target_matchers: ['alertname="BotEventsMissing"', 'module!=""', 'severity!="critical"']
     equal: [cluster, namespace, job, bot, channel, module]
+  - source_matchers: ['alertname="BotEventsMissing"', 'module="handover"', 'severity!="info"']
+    target_matchers: ['alertname="BotHandoverUnanswered"', 'module!=""', 'severity!="critical"']
+    equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotEventsAllRejected"', 'severity!="info"']
     target_matchers: ['alertname="BotEventsRejectedHigh"', 'module!=""', 'severity!="critical"']
     equal: [cluster, namespace, job]
