@@ -77,13 +77,13 @@ func (c plantedCause) chat(at time.Time, channel, id, name string, fails bool) s
 	return strings.ReplaceAll(events.String(), `"data":`, attributes+`"data":`)
 }
 
-// traffic returns two days of events, and the IDs of the chats of the incident on the web. Other chats have the cause too, but they
+// traffic returns three days of events, and the IDs of the chats of the incident on the web. Other chats have the cause too, but they
 // succeeded, or failed on another channel or on the day before. All chats have timed out, so the counts no longer change.
 func (c plantedCause) traffic(now time.Time) (events string, failed []string) {
 	var text strings.Builder
-	for i := range 150 {
-		at := now.Add(-52*time.Hour + time.Duration(i)*19*time.Minute)
-		text.WriteString(c.chat(at, "web", fmt.Sprint("old", i), []string{causeName, "other"}[i%2], i == 50))
+	for i := range 225 {
+		at := now.Add(-76*time.Hour + time.Duration(i)*19*time.Minute)
+		text.WriteString(c.chat(at, "web", fmt.Sprint("old", i), []string{causeName, "other"}[i%2], i == 150))
 	}
 	for i := range 100 {
 		at := now.Add(-3*time.Hour + time.Duration(i)*time.Minute)
