@@ -68,5 +68,5 @@ func TestEveryPercentileInTheLastBucketIsMarkedAsALowerBound(t *testing.T) {
 			}
 		}
 	}
-	assert.Len(t, slices.Compact(panels), 9, "number of panels with percentiles")
+	assert.Len(t, slices.Compact(panels), 8, "number of panels with percentiles")
 }

@@ -152,6 +152,9 @@ func divergingHistories(t *testing.T, end time.Time) []byte {
 			if d == collectors.CSATPoints {
 				pace *= 15 // an average of three points for the votes of all five scores
 			}
+			if d == collectors.CSATOffered {
+				pace *= 20 // the response rate is unknown if there are more ratings than surveys
+			}
 			if d == collectors.ProactiveMessages { // they are a part of the bot's messages
 				pace, extra = pace/10, extra/10
 			}
