@@ -146,6 +146,7 @@ func inertName(name string) string {
 		isInWord := is(i-1, unicode.Letter, unicode.Digit) && is(i+1, unicode.Letter, unicode.Digit)
 		switch {
 		case r == '_' && isInWord, r == ':' && isInWord && is(i+1, unicode.Digit):
+		case r == '&' && !slices.Contains(text[i:], ';'): // It starts no character reference.
 		case r == '.' && is(i+1, unicode.Letter) && is(i+2, unicode.Letter): // as in a domain name
 			text[i] = dotLeader
 		case strings.ContainsRune("\"#&*:<>@[\\]_`{|}~", r):

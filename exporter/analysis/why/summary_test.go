@@ -169,7 +169,7 @@ func TestAToolIsListedOnce(t *testing.T) {
 
 func TestNamesAreInertInMarkdown(t *testing.T) {
 	for _, name := range []string{"order_status", "gpt-4.1", "crm/lookup", "Müller", "llama3:8b", "Returns (EU)", "返品",
-		"mcp__crm__orders.lookup", "anthropic.claude-3-haiku-v1:0", "faq.opening_hours", "billing:refund"} {
+		"mcp__crm__orders.lookup", "anthropic.claude-3-haiku-v1:0", "faq.opening_hours", "billing:refund", "Q&A", "Returns & refunds"} {
 		assert.Equal(t, name, inertName(name))
 	}
 	for name, want := range map[string]string{
