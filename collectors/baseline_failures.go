@@ -50,6 +50,7 @@ func (p *profiles) observeFailure(s *subject, f *session.Fact, count uint32) {
 		s.Observe(f.Clock, count, 1)
 	case n > baseline.MaxRepeats:
 		s.untested.add(f.Clock, 0)
+		p.noteUntested(s, n)
 	case n > MaxFailuresPerChat && f.Clock >= s.skipsRetriesUntil && s.hasEnoughPeers(n, peers, f.Clock):
 		s.FailurePairs += n - 1
 		s.Observe(f.Clock, count, 1)
@@ -58,6 +59,7 @@ func (p *profiles) observeFailure(s *subject, f *session.Fact, count uint32) {
 	default:
 		s.ObserveUntested(f.Clock, count, n)
 		s.untested.add(f.Clock, 1)
+		p.noteUntested(s, n)
 	}
 }
 

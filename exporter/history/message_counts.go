@@ -8,6 +8,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -65,6 +66,10 @@ const (
 
 // countDependent counts an event that a replay counts differently if it lacks the previous week.
 func (r *metricReader) countDependent(f *session.Fact) {
+	if runaway := r.set.Runaway(); runaway.Failures > 0 {
+		series := []string{collectors.RunawayFailures.Name, pairKey(r.set.PairLabels(f.Pair)), runaway.KPI}
+		r.dependent[strings.Join(series, labelSeparator)] += runaway.Failures
+	}
 	isRating := f.Kind == event.FeedbackGiven || f.Kind == event.CSATSubmitted || f.Kind == event.CSATOffered
 	isFirst := f.FirstRating || f.FirstCSAT || f.FirstSurvey
 	switch {
