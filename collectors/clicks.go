@@ -26,6 +26,10 @@ var (
 		ClickTitle, Clicks.Label("element"), Clicks.Label("target"), ClickDestination)
 )
 
+// ClickRanking adds up the destinations of each title.
+var ClickRanking = breakdown("Most clicked titles", "", Dimension{"Title", ClickTitle}, Dimension{"Type", Clicks.Label("element")}).
+	column("Clicks", AllClicks)
+
 var clickTable = breakdown("Buttons and links", "",
 	Dimension{"Title", ClickTitle}, Dimension{"Type", Clicks.Label("element")}, Dimension{"Target", Clicks.Label("target")},
 	Dimension{"Destination", ClickDestination}).
@@ -45,7 +49,7 @@ func newClicks(d deps) *Module {
 		},
 		Signals:    []Signal{signal("clicks", All(Clicks)).from(event.ElementClicked)},
 		KPIs:       []KPI{AllClicks, ClicksByElement},
-		Breakdowns: []Breakdown{clickTable},
+		Breakdowns: []Breakdown{ClickRanking, clickTable},
 		Headlines:  []KPI{AllClicks, AllClicks.groupBy("Clicks by title", ClickTitle)},
 	}
 }

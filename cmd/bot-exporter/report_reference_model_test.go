@@ -389,6 +389,11 @@ var kpiRules = map[string]func(*referencePeriod) float64{
 		day, hour, _ := strings.Cut(c.item, ", ")
 		return c.increase("bot_traffic_messages_total", fmt.Sprintf(`weekday="%d"`, weekdays[day]), `hour="`+hour[:2]+`"`)
 	},
+	"Most clicked titles, Clicks": func(c *referencePeriod) float64 {
+		return c.countEvents(event.ElementClicked, func(e *event.Event) bool {
+			return e.Title+", "+strings.ReplaceAll(e.Element.String(), "_", " ") == c.item
+		})
+	},
 	"Agents and workflows, Views": func(c *referencePeriod) float64 {
 		return c.increase("bot_agent_views_total", c.itemLabels("agent kind")...)
 	},

@@ -43,10 +43,11 @@ type changeGroup struct {
 // findings holds the results of testing a report's KPIs.
 type findings struct {
 	worse, better changeGroup
-	evaluators    changeGroup        // the evaluation scores that changed, which are neither better nor worse
-	noChangeNote  string             // set if the periods were compared and nothing changed significantly
-	recoveryNote  string             // names the KPIs that are back to usual
-	marks         map[verdictID]mark // for each tested KPI; see Report.markOf
+	evaluators    changeGroup          // the evaluation scores that changed, which are neither better nor worse
+	noChangeNote  string               // set if the periods were compared and nothing changed significantly
+	recoveryNote  string               // names the KPIs that are back to usual
+	marks         map[verdictID]mark   // for each tested KPI; see Report.markOf
+	cards         map[string]cardBasis // by KPI, for all bots of the report
 }
 
 type verdictID struct{ kpi, bot string }
@@ -72,7 +73,7 @@ func (r *Report) markOf(row *Row) mark {
 // significantChanges tests the KPIs of all bots. The evaluators have their own list, so that a change of many evaluators cannot
 // displace a KPI that got worse.
 func (r *Report) significantChanges() findings {
-	f := findings{marks: map[verdictID]mark{}}
+	f := findings{marks: map[verdictID]mark{}, cards: map[string]cardBasis{}}
 	all := r.allSeries()
 	tests := 0
 	for _, s := range all {
@@ -95,6 +96,7 @@ func (r *Report) significantChanges() findings {
 			mark := s.mark(verdict, c)
 			f.marks[verdictID{s.row.KPI, s.bot()}] = mark
 			f.marks[verdictID{s.row.KPI, allBots}] = mark // A KPI's last series is its total or its only bot.
+			f.cards[s.row.KPI] = r.timeline.cardBasis(s, c, all)
 		}
 		switch {
 		case c == nil && s.bot() != allBots && r.timeline.isBackToUsual(s):
@@ -120,7 +122,19 @@ func (r *Report) significantChanges() findings {
 		f.noChangeNote = "No rate, score or response time of any bot changed significantly from its usual value. " +
 			"A short period or a small channel can have too few chats to show a change."
 	}
+	if slices.ContainsFunc(all, func(s *kpiSeries) bool { return s.hasRunaways }) {
+		f.addNote(runawayNote)
+	}
 	return f
+}
+
+// addNote adds a sentence to the note on what got worse.
+func (f *findings) addNote(text string) {
+	if f.noChangeNote != "" {
+		f.noChangeNote += " " + text
+	} else {
+		f.worse.note = strings.TrimSpace(f.worse.note + " " + text)
+	}
 }
 
 // isWeeklyBacklog reports whether a wait of hours was about as long at the same time of the week before, as when a help desk opens.

@@ -21,6 +21,7 @@ type kpiSeries struct {
 	now, before observation   // of the period and of the previous period
 	spans       []observation // for each span of the timeline
 	lastChats   observation   // the step in which a file ends, if that is too distorted to be among the spans
+	hasRunaways bool          // see leaveOutRunaways
 
 	weekend      calendar.Weekend
 	usual        observation          // what the period is compared with; empty if there is no earlier data
@@ -152,6 +153,7 @@ func (r *Report) newSeries(k *kpiByBot, row *Row) *kpiSeries {
 			s.spans[i] = o
 		}
 	}
+	r.leaveOutRunaways(s)
 	return s
 }
 

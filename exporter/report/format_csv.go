@@ -18,16 +18,17 @@ func (s *Sheet) CSV(w io.Writer) error { return s.writeCSV(w, s.oneBatch) }
 // CSV writes the report like [Sheet.CSV], with further rows for the periods, the breakdowns and the warnings.
 func (r *Report) CSV(w io.Writer) error { return r.writeCSV(w, r.exportedRows) }
 
-// PageCSV writes the same values as [Report.CSV], but with the page's names, and the page's numbers come first.
+// PageCSV is like [Report.CSV], but has the page's KPIs under the page's names. It starts with a byte order mark, without which
+// Excel misreads non-ASCII names.
 func (r *Report) PageCSV(w io.Writer) error {
+	if _, err := io.WriteString(w, "\uFEFF"); err != nil {
+		return err
+	}
 	return r.writeCSV(w, func(yield func([]Row) bool) {
 		for row := range eachRow(r.rowsInPageOrder) {
 			named := *row
 			named.Key = row.KPI
-			if strings.HasSuffix(row.Key, periodKeySuffix) {
-				named.Key += periodKeySuffix
-			}
-			if !yield([]Row{named}) {
+			if !r.isDuplicateKPI(row) && !yield([]Row{named}) {
 				return
 			}
 		}

@@ -60,7 +60,7 @@ type Report struct {
 	timeline      timeline
 	findings      findings
 
-	rowsInPageOrder iter.Seq[[]Row] // like exportedRows, but the rows that the page does not show come last
+	rowsInPageOrder iter.Seq[[]Row] // like exportedRows, but with only one way of counting users
 }
 
 // Make builds a report of all modules that have KPIs, in catalog order. If the data ends before the
@@ -206,7 +206,11 @@ func (p *plan) buildSummaryQueries(o Options, source Capabilities) {
 	}
 	o.ChartStep = ""
 	b := &p.perBot
-	b.buildQuery(o, []*collectors.Module{summaryKPIs(p.shown, o.Value)})
+	summary := summaryKPIs(p.shown, o.Value)
+	if source.HasRunaways {
+		summary.KPIs = append(summary.KPIs, runawayKPIs(summary.KPIs)...)
+	}
+	b.buildQuery(o, []*collectors.Module{summary})
 	b.query.BadlyRated = o.Value.Amount > 0
 	if o.RowsOnly {
 		return

@@ -48,7 +48,6 @@ func (r *Report) page(controls *htmlpage.Form) *htmlpage.Document {
 	p.Subtitle = strings.Join(nonEmpty([]string{comparison, r.unequalPeriodsNote(), r.partialDownloadsNote()}), " ")
 	p.Overview = b.overview()
 	p.Sections = b.sections()
-	p.DropDuplicateCharts()
 	p.Notes = b.notes()
 	return p
 }

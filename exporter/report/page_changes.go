@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/report/htmlpage"
@@ -24,7 +25,7 @@ func (b *pageBuilder) changeLists(s *summary) (lists []htmlpage.ChangeList) {
 		lists = append(lists, b.changeList(worseTitle, "worse", s.worse))
 	} else if len(s.better.changes) > 0 && len(s.evaluators.changes) == 0 {
 		const note = "No rate, score or response time got significantly worse."
-		lists = append(lists, htmlpage.ChangeList{Title: worseTitle, Note: note, IsAllClear: true})
+		lists = append(lists, htmlpage.ChangeList{Title: worseTitle, Note: strings.TrimSpace(note + " " + s.worse.note), IsAllClear: true})
 	}
 	if len(s.better.changes) > 0 {
 		lists = append(lists, b.changeList("What got better", "better", s.better))

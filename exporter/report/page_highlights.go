@@ -30,14 +30,26 @@ func (b *pageBuilder) highlights() []htmlpage.Highlight {
 		return nil
 	}
 	list := []htmlpage.Highlight{
-		b.largestItem("Top device", collectors.UsersByDevice.Name, "user", "users"),
-		b.largestItem("Top browser", collectors.UsersByBrowser.Name, "user", "users"),
+		b.largestItem("Top device", b.rowsOf(collectors.UsersByDevice.Name), "user", "users"),
+		b.largestItem("Top browser", b.rowsOf(collectors.UsersByBrowser.Name), "user", "users"),
 		b.busiestHour(),
-		b.largestItem("Top topic", "Chats by topic", "chat", "chats"), // spelled out, so that this package compiles without the topics module
-		b.largestItem("Most clicked button", collectors.ClicksByElement.Name, "click", "clicks"),
-		b.largestItem("Agent with most thumbs down", collectors.DislikesByAgent.Name, "thumb down", "thumbs down"),
+		b.largestItem("Top topic", b.rowsOf("Chats by topic"), "chat", "chats"), // spelled out, because the topics module is optional
+		b.largestItem("Most clicked button", b.clickedTitles(), "click", "clicks"),
+		b.largestItem("Agent with most thumbs down", b.rowsOf(collectors.DislikesByAgent.Name), "thumb down", "thumbs down"),
 	}
 	return slices.DeleteFunc(list, func(h htmlpage.Highlight) bool { return h.Item == "" })
+}
+
+// clickedTitles returns the clicks on each title as a list.
+func (b *pageBuilder) clickedTitles() (rows []Row) {
+	for i := range b.Tables {
+		if t := &b.Tables[i]; t.Title == collectors.ClickRanking.Title {
+			for _, cells := range t.Rows {
+				rows = append(rows, Row{Module: t.Module, Item: cells[0].Text, Unit: collectors.UnitCount, Value: cells[len(cells)-1].Value})
+			}
+		}
+	}
+	return rows
 }
 
 const tiedSuffix = " (tied)"
@@ -61,8 +73,7 @@ func (b *pageBuilder) busiestHour() htmlpage.Highlight {
 
 // largestItem returns the largest item of a KPI that is a list, or the zero value if the list is empty. The last two arguments are the
 // singular and the plural of what the KPI counts.
-func (b *pageBuilder) largestItem(name, kpi, one, many string) htmlpage.Highlight {
-	rows := b.rowsOf(kpi)
+func (b *pageBuilder) largestItem(name string, rows []Row, one, many string) htmlpage.Highlight {
 	if len(rows) == 0 || b.isEmptyModule(rows[0].Module) {
 		return htmlpage.Highlight{}
 	}
@@ -76,11 +87,6 @@ func (b *pageBuilder) largestItem(name, kpi, one, many string) htmlpage.Highligh
 		unit = one
 	}
 	h := htmlpage.Highlight{Name: name, Item: top.Item, Value: FormatValue(top.Unit, top.Value) + " " + unit, Target: anchor(top.Module)}
-	for i := range b.Tables { // A table has the title of a button without its type and destination.
-		if t := &b.Tables[i]; t.Module == top.Module && len(t.Rows) > 0 && strings.HasPrefix(top.Item, t.Rows[0][0].Text+", ") {
-			h.Item = t.Rows[0][0].Text
-		}
-	}
 	if slices.ContainsFunc(rows, func(row Row) bool { return row.Value == top.Value && row.Item != top.Item }) {
 		h.Item += tiedSuffix
 	}

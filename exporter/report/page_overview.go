@@ -51,6 +51,11 @@ func (b *pageBuilder) rowsOf(name string) []Row { return rowsOfKPI(b.kpis, name)
 
 func (b *pageBuilder) card(rows []Row) htmlpage.Card {
 	figures := b.figures(rows)
+	for i := range figures {
+		if len(b.By) == 0 {
+			b.compareCard(&figures[i], rows[i])
+		}
+	}
 	shown := min(len(figures), maxCardFigures)
 	c := htmlpage.Card{Name: rows[0].KPI, Hint: rows[0].description, Figures: figures[:shown], More: len(figures) - shown}
 	if rows[0].isOf(collectors.Containment.Name) && b.hasNoteOnCard() {

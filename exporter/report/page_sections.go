@@ -72,7 +72,7 @@ func (b *pageBuilder) section(module string, kpis [][]Row) htmlpage.Section {
 	}
 	for i := range b.Tables {
 		t := b.Tables[i] // a copy, because its note changes
-		if t.Module != module || len(t.Rows) == 0 || isDuplicateTable(&t) {
+		if t.Module != module || len(t.Rows) == 0 || b.isDuplicateTable(i) {
 			continue
 		}
 		// The note of a table that may be truncated must stay visible, unless the table gets its own notes about its ranking.
@@ -97,8 +97,20 @@ func (b *pageBuilder) section(module string, kpis [][]Row) htmlpage.Section {
 	s.Export = b.chatsExport(kpis)
 	// Below a short list of figures, the chart leaves room for a table next to it.
 	s.Stacked = len(s.Tables) > 0 && s.Tables[0].Width != "full" && len(s.Figures) > 0 && len(s.Figures) <= maxStackedFigures
-	s.Chart = b.leadChart(kpis)
+	s.Chart = cmp.Or(b.causeChart(module), b.leadChart(kpis))
 	return s
+}
+
+// causeChart returns the chart of the first KPI that got worse in a row of the module's tables, or nil. The link to that row leads here.
+func (b *pageBuilder) causeChart(module string) *htmlpage.Chart {
+	for i := range b.findings.worse.changes {
+		c := &b.findings.worse.changes[i]
+		isCause := func(t Table) bool { return t.Module == module && c.location.isIn(&t) }
+		if slices.ContainsFunc(b.Tables, isCause) {
+			return b.chartOf(b.rowsOf(c.KPI))
+		}
+	}
+	return nil
 }
 
 // leadChart returns the chart of a section's main KPI. That is its first primary KPI, or else its first rate or score, because

@@ -53,7 +53,7 @@ func (b *pageBuilder) table(t Table, lastRanked int) htmlpage.Table {
 		view := htmlpage.Row{Folded: i >= visibleRows && len(rows) > visibleRows+1 && !leaders[i]}
 		if t.rowIDs != nil {
 			view.ID = t.rowIDs[i]
-			view.Named = b.isLocation(view.ID)
+			view.Named = b.isLocation(&t, t.items[i])
 			view.Folded = view.Folded && !view.Named
 		}
 		for column, cell := range row {

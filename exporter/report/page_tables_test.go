@@ -64,7 +64,7 @@ func TestHighlightNamesTheLargestItem(t *testing.T) {
 		{[]Row{{Item: "unknown", Value: 2}}, "", ""},
 		{[]Row{{Item: "a"}}, "", ""},
 	} {
-		h := newPageBuilder(&Report{Sheet: Sheet{Rows: c.rows}}, nil).largestItem("Top", "", "chat", "chats")
+		h := newPageBuilder(&Report{Sheet: Sheet{Rows: c.rows}}, nil).largestItem("Top", c.rows, "chat", "chats")
 		assert.Equal(t, []string{c.item, c.value}, []string{h.Item, h.Value})
 	}
 }

@@ -111,7 +111,7 @@ func TestPageShowsEachBreakdownOnce(t *testing.T) {
 		"Topics":               {"Topic outcomes"},
 		"Feedback":             {"Chats by feedback"},
 		"Traffic":              nil,
-		"Clicks":               {"Buttons and links"},
+		"Clicks":               {"Most clicked titles", "Buttons and links"},
 		"Agents and workflows": {"Agents and workflows"},
 	} {
 		assert.Equal(t, want, titles[module], module)

@@ -16,12 +16,12 @@ import (
 //
 // Readers get the KPIs of the catalog, with the users of the period in place of the users of a rolling window. CSV and
 // JSON have the rows of all three, because scripts depend on the rolling windows and on the order of the rows. In the
-// page's CSV file, each rolling window swaps places with the KPI that replaces it.
+// page's CSV file, the users of the period replace the rolling windows.
 func (b *builder) addModules(catalog, columns, periodUsers []*collectors.Module) {
 	b.groups = b.findGroups()
 	type kpiID struct{ module, name string }
 	var moduleTitles []string // for each KPI
-	var pageOrder []int       // the indexes of all KPIs
+	var all, ofPage []int     // indexes of KPIs
 	rowsOf := map[kpiID][]Row{}
 	indexOf := map[kpiID]int{}
 	for _, module := range slices.Concat(catalog, columns, periodUsers) {
@@ -30,11 +30,13 @@ func (b *builder) addModules(catalog, columns, periodUsers []*collectors.Module)
 			kpi := len(moduleTitles)
 			rowsOf[id] = b.shownRows(module.Title, kpi)
 			moduleTitles = append(moduleTitles, module.Title)
-			pageOrder = append(pageOrder, kpi)
+			all = append(all, kpi)
 			if rolling, ok := indexOf[id]; ok {
-				pageOrder[rolling], pageOrder[kpi] = kpi, rolling
+				ofPage[rolling] = kpi
+			} else {
+				indexOf[id] = len(ofPage)
+				ofPage = append(ofPage, kpi)
 			}
-			indexOf[id] = kpi
 		}
 	}
 	var shown [][]Row
@@ -49,14 +51,14 @@ func (b *builder) addModules(catalog, columns, periodUsers []*collectors.Module)
 	for _, module := range catalog {
 		b.noteEmptyModule(module)
 	}
-	b.exportedRows = b.allRows(slices.Sorted(slices.Values(pageOrder)), moduleTitles, periodUsers != nil)
-	b.rowsInPageOrder = b.allRows(pageOrder, moduleTitles, periodUsers != nil)
+	b.exportedRows = b.allRows(b.chosenPeriodRow(b.windowNote(periodUsers != nil)), all, moduleTitles)
+	b.rowsInPageOrder = b.allRows(b.chosenPeriodRow(""), ofPage, moduleTitles)
 }
 
 // allRows yields the rows of a file that has the KPIs with the given indexes.
-func (b *builder) allRows(kpis []int, moduleTitles []string, hasPeriodUsers bool) iter.Seq[[]Row] {
+func (b *builder) allRows(first Row, kpis []int, moduleTitles []string) iter.Seq[[]Row] {
 	return func(yield func([]Row) bool) {
-		if !yield([]Row{b.chosenPeriodRow(hasPeriodUsers)}) {
+		if !yield([]Row{first}) {
 			return
 		}
 		for _, kpi := range kpis {

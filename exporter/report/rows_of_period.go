@@ -8,16 +8,21 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
-// chosenPeriodRow returns the first row of CSV and JSON. It explains the rolling windows, because their rows come next. It does not
-// have the module Period, by which scripts find the previous period.
-func (b *builder) chosenPeriodRow(hasPeriodUsers bool) Row {
+// chosenPeriodRow returns the first row of CSV and JSON, which ends with the note. It does not have the module Period, by which
+// scripts find the previous period.
+func (b *builder) chosenPeriodRow(note string) Row {
 	row := b.periodRow("Report", "Chosen period", b.Period.TimeRange)
-	row.Item += " (" + rangeName(b.Period.TimeRange) + ")."
-	row.Item += " Rows marked 'last' cover a rolling window of " + b.query.UserWindow + " instead."
-	if hasPeriodUsers {
-		row.Item += " Rows marked 'in period' cover the chosen period."
-	}
+	row.Item += " (" + rangeName(b.Period.TimeRange) + ")." + note
 	return row
+}
+
+// windowNote explains the rolling windows, whose rows follow the first row.
+func (b *builder) windowNote(hasPeriodUsers bool) string {
+	note := " Rows marked 'last' cover a rolling window of " + b.query.UserWindow + " instead."
+	if hasPeriodUsers {
+		note += " Rows marked 'in period' cover the chosen period."
+	}
+	return note
 }
 
 // previousPeriodRows returns the row of CSV and JSON that specifies the previous period, or nil if there are no previous values.

@@ -179,7 +179,7 @@ func TestRollingWindowOfADayIncludesItsFirstHour(t *testing.T) {
 	}
 }
 
-func TestPageCSVStartsWithThePagesNumbersUnderThePagesNames(t *testing.T) {
+func TestPageCSVHasThePagesNumbersUnderThePagesNames(t *testing.T) {
 	acts := []act{{at: inDecember(1), user: "a"}, {at: inDecember(10.5), user: "b"}, {at: inDecember(18.5), user: "c"}}
 	o := Options{Period: PeriodOf(inDecember(10), inDecember(19), time.UTC)}
 	r, err := Make(t.Context(), sourceOfActs(time.UTC, acts, inDecember(21)), o.Charted())
@@ -187,7 +187,9 @@ func TestPageCSVStartsWithThePagesNumbersUnderThePagesNames(t *testing.T) {
 	forScripts := strings.Split(render(t, r.CSV), "\r\n")
 	ofPage := strings.Split(render(t, r.PageCSV), "\r\n")
 	require.Equal(t, "Users,Unique users (last 7d),count,1,", forScripts[2])
-	require.Equal(t, "Users,Unique users (in period),count,2,", ofPage[2])
+	require.Equal(t, "\uFEFF"+forScripts[0], ofPage[0], "Excel needs a byte order mark")
+	require.Equal(t, "Users,Unique users,count,2,", ofPage[2])
+	require.NotRegexp(t, `in period|last 7d|Rows marked|First-time users`, strings.Join(ofPage, "\n"))
 	require.Contains(t, forScripts, "Handover,Unanswered,ratio,,")
 	require.Contains(t, ofPage, "Handover,Missed handover rate,ratio,,")
 
@@ -199,7 +201,9 @@ func TestPageCSVStartsWithThePagesNumbersUnderThePagesNames(t *testing.T) {
 		}
 		return rows[1:]
 	}
+	all := withoutNames(r.CSV)
+	require.Subset(t, all, withoutNames(r.PageCSV)[1:])
+	r.Rows = slices.DeleteFunc(r.Rows, func(row Row) bool { return r.isDuplicateKPI(&row) })
 	shown := withoutNames(r.Sheet.CSV)
 	require.Equal(t, shown, withoutNames(r.PageCSV)[1:1+len(shown)])
-	require.ElementsMatch(t, withoutNames(r.CSV), withoutNames(r.PageCSV))
 }

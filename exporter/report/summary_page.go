@@ -154,12 +154,21 @@ func (r *Report) botTable(maxLines int) Table {
 		}
 	}
 	bots := slices.SortedStableFunc(slices.Values(r.bots), func(a, b string) int { return cmp.Compare(size[b], size[a]) })
+	bots = slices.DeleteFunc(bots, func(bot string) bool { return len(r.bots) > 1 && r.hasNoData(bot) })
 	for _, bot := range bots[:min(len(bots), maxLines)] {
 		t.Rows = append(t.Rows, append([]Cell{textCell(bot)}, lines[bot]...))
 	}
 	t.Note = strings.TrimSpace(truncationNote("busiest bots", len(t.Rows), len(bots)) + " " + r.containmentNote())
 	t.changes = r.botChanges(&t)
 	return t
+}
+
+// hasNoData reports whether a bot has counted nothing in either period, as when it was added later.
+func (r *Report) hasNoData(bot string) bool {
+	hasCounted := func(row *Row) bool { return row != nil && row.Group[0] == bot && (row.Value > 0 || row.Previous > 0) }
+	return !slices.ContainsFunc(r.perBot, func(k kpiByBot) bool {
+		return hasCounted(k.samples[sampleID{bot: bot}]) || slices.ContainsFunc(k.rows, func(row Row) bool { return hasCounted(&row) })
+	})
 }
 
 func botColumnName(kpi string) string {

@@ -5,6 +5,7 @@ import (
 	"hash/fnv"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
@@ -81,9 +82,12 @@ func rowAnchor(table, labels string) string {
 	return fmt.Sprintf("row-%x", hash.Sum64())
 }
 
-// isLocation reports whether "What got worse" names the row with the given element ID.
-func (r *Report) isLocation(id string) bool {
+// isLocation reports whether "What got worse" names a row of a table, or a group of rows that includes it, such as a provider.
+func (r *Report) isLocation(t *Table, item string) bool {
 	return slices.ContainsFunc(r.findings.worse.changes, func(c change) bool {
-		return c.location != nil && rowAnchor(c.location.split.table, c.location.labels) == id
+		return c.location.isIn(t) && strings.HasPrefix(joinLabels([]string{item, ""}), joinLabels([]string{c.location.labels, ""}))
 	})
 }
+
+// isIn reports whether a location, which may be nil, is a part of a table.
+func (l *location) isIn(t *Table) bool { return l != nil && l.split.table == t.Title }

@@ -74,7 +74,7 @@ func TestEveryBreakdownHasATableOrHeatmap(t *testing.T) {
 		titles = append(titles, table.Title)
 	}
 	require.Equal(t, []string{"Devices and browsers", "Chat outcomes", "Topic outcomes", "Segments", "Handover requests",
-		"Chats by feedback", "CSAT distribution", "Buttons and links", "Agents and workflows", "Models", "Tools"}, titles)
+		"Chats by feedback", "CSAT distribution", "Most clicked titles", "Buttons and links", "Agents and workflows", "Models", "Tools"}, titles)
 	require.NotNil(t, r.Heatmap)
 	require.Equal(t, []string{"bank", "shop"}, r.Bots, "the filter must not restrict the list of bots")
 	require.Contains(t, r.Channels, "web")

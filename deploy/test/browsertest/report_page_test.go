@@ -52,8 +52,12 @@ func startExporter(t *testing.T) *proctest.Server {
 		for range button.clicks {
 			sent++
 			id := strconv.Itoa(sent)
+			element := "link"
+			if button.channel == "voice" {
+				element = "quick_reply"
+			}
 			body, err := json.Marshal(map[string]any{"specversion": "1.0", "type": "bot.element.clicked", "source": "/test", "id": id,
-				"data": map[string]string{"bot": button.bot, "channel": button.channel, "chat": id, "user": "u" + id, "element": "link",
+				"data": map[string]string{"bot": button.bot, "channel": button.channel, "chat": id, "user": "u" + id, "element": element,
 					"title": button.title, "target": "url", "destination": "https://shop.example/" + strings.Repeat("long", 20)}})
 			require.NoError(t, err)
 			request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+receiver, strings.NewReader(string(body)))
@@ -260,6 +264,20 @@ func TestReportPage(t *testing.T) {
 		require.Len(t, b.texts(buttonTitles), 6)
 	})
 
+	t.Run("a menu filters the clicks by type", func(t *testing.T) {
+		b := open(t, true)
+		b.do(b.run(`document.querySelector("#clicks select").focus()`), chromedp.KeyEvent(kb.End))
+		require.Equal(t, []string{"Call", "Stop"}, b.texts(buttonTitles))
+		b.do(b.click("#clicks .filter input", ""), chromedp.KeyEvent("call"))
+		require.Equal(t, []string{`1 of 9 rows match "quick reply" and "call"`}, b.texts("#clicks [role=status]"))
+	})
+
+	t.Run("only downloads have an icon", func(t *testing.T) {
+		b := open(t, false)
+		assert.Equal(t, []string{"Download CSV", "Download JSON"}, eval[[]string](b,
+			`[...document.links].filter((a) => getComputedStyle(a, "::after").content !== "none").map((a) => a.textContent)`))
+	})
+
 	t.Run("markup in names stays text", func(t *testing.T) {
 		b := open(t, true)
 		b.load(b.click("tbody a", markupBot))
@@ -290,6 +308,6 @@ func TestReportPage(t *testing.T) {
 		assert.NotEqual(t, backgrounds[0], backgrounds[1])
 		assert.Equal(t, backgrounds[0], backgrounds[2])
 		assert.Len(t, b.texts(buttonTitles), len(buttons))
-		assert.Empty(t, b.texts("form, nav, label, input, .actions"))
+		assert.Empty(t, b.texts("form, nav, label, input, select, .actions"))
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/assert"
@@ -56,6 +57,37 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 		assert.Equal(t, "Skip to the report", eval[string](b, "document.elementFromPoint(20, 20).textContent"))
 		b.do(chromedp.KeyEvent(kb.Enter), chromedp.KeyEvent(kb.Tab))
 		assert.True(t, eval[bool](b, `document.activeElement.matches("main *")`))
+	})
+
+	t.Run("a chart shows a value on hover and on the first tap", func(t *testing.T) {
+		b := newTab(b.ctx, t)
+		b.load(chromedp.Navigate(demo.URL() + "/report"))
+		at := eval[[]float64](b, `{
+			const area = [...document.querySelectorAll("#chart-chats a .area")].at(-1);
+			area.scrollIntoView({ block: "center" });
+			const box = area.getBoundingClientRect();
+			[box.x + box.width / 2, box.y + box.height / 2];
+		}`)
+		want := eval[string](b, `[...document.querySelectorAll("#chart-chats a")].at(-1).ariaLabel`)
+		waitFor := func(text string) {
+			proctest.Until(t, "the heading shows the value '"+text+"'", func() bool {
+				return eval[string](b, `document.querySelector("#chart-chats h3").dataset.step ?? ""`) == text
+			}, nil)
+		}
+		b.do(chromedp.MouseEvent(input.DispatchMouseEventTypeMouseMoved, at[0], at[1]))
+		waitFor(want)
+		b.do(chromedp.MouseEvent(input.DispatchMouseEventTypeMouseMoved, 1, 1))
+		waitFor("")
+
+		b.do(b.run(`window.clicks = []; addEventListener("click", (e) => { clicks.push(e.defaultPrevented); e.preventDefault(); })`))
+		for taps := 1; taps <= 2; taps++ {
+			_, err := chromedp.Call(b.ctx, input.SynthesizeTapGesture,
+				input.SynthesizeTapGestureParams{X: at[0], Y: at[1], GestureSourceType: "touch"})
+			require.NoError(t, err)
+			proctest.Until(t, "the tap has arrived", func() bool { return eval[int](b, "clicks.length") == taps }, nil)
+			waitFor(want)
+		}
+		assert.Equal(t, []bool{true, false}, eval[[]bool](b, "clicks"), "only the first tap must keep the link from opening")
 	})
 
 	t.Run("each change has one sign", func(t *testing.T) {

@@ -10,7 +10,6 @@ import (
 	"errors"
 	"html/template"
 	"io"
-	"slices"
 	"strings"
 	"time"
 )
@@ -78,15 +77,4 @@ func (d *Document) Render() (Parts, error) {
 	}
 	//nolint:gosec // The templates have escaped all text.
 	return Parts{Top: template.HTML(top.String()), Rest: template.HTML(rest.String()), allClear: allClear.String()}, err
-}
-
-// DropDuplicateCharts removes the charts that the overview already has from the sections.
-func (d *Document) DropDuplicateCharts() {
-	drawn := slices.Concat(d.Overview.Charts, d.Overview.WorseCharts)
-	for i := range d.Sections {
-		s := &d.Sections[i]
-		if s.Chart != nil && slices.ContainsFunc(drawn, func(c *Chart) bool { return c.Title == s.Chart.Title }) {
-			s.Chart = nil
-		}
-	}
 }

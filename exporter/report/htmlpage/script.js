@@ -1,5 +1,5 @@
 "use strict";
-/* global document, location, window, ResizeObserver */
+/* global document, location, window, Option, ResizeObserver */
 // The page is complete without this script.
 
 // Browsers do not obey the Refresh header of a progress page if its address has a fragment, and location.reload would not
@@ -71,6 +71,44 @@ for (const menu of document.querySelectorAll(".controls select")) {
   });
 }
 
+// Shows the value of a step in the heading of its chart. If the step is null, the heading shows no value.
+function showStep(chart, step) {
+  const heading = chart.querySelector("h3");
+  chart.querySelector(".shown")?.classList.remove("shown");
+  if (step) {
+    step.classList.add("shown");
+    heading.dataset.step = step.querySelector("title").textContent;
+  } else {
+    delete heading.dataset.step;
+  }
+}
+
+// Shows the value under the mouse or the finger. A finger cannot hover, so only a second tap on a step follows its link.
+for (const chart of document.querySelectorAll(".chart")) {
+  const svg = chart.querySelector("svg");
+  const stepAt = (event) => [...svg.querySelectorAll(".step")].find((step) => {
+    const area = step.querySelector(".area").getBoundingClientRect();
+    return area.left <= event.clientX && event.clientX < area.right + 1;
+  });
+  let isFirstTap = false;
+  svg.addEventListener("pointerdown", (event) => {
+    const step = stepAt(event);
+    isFirstTap = event.pointerType === "touch" && !step?.classList.contains("shown");
+    showStep(chart, step);
+  });
+  svg.addEventListener("pointermove", (event) => showStep(chart, stepAt(event)));
+  svg.addEventListener("pointerleave", (event) => {
+    if (event.pointerType !== "touch") {
+      showStep(chart, null);
+    }
+  });
+  svg.addEventListener("click", (event) => {
+    if (isFirstTap && event.detail > 0) { // The keyboard clicks with a detail of 0.
+      event.preventDefault();
+    }
+  });
+}
+
 // Makes each chart a single tab stop. The arrow keys move between its steps, and its heading shows the value of the focused step.
 for (const chart of document.querySelectorAll(".chart")) {
   const steps = [...chart.querySelectorAll("svg a")];
@@ -79,7 +117,12 @@ for (const chart of document.querySelectorAll(".chart")) {
   steps.forEach((step, i) => {
     step.addEventListener("focus", () => {
       setTabStop(step);
-      chart.querySelector("h3").dataset.step = step.getAttribute("aria-label");
+      showStep(chart, step.querySelector(".step"));
+    });
+    step.addEventListener("blur", () => {
+      if (step.querySelector(".shown")) {
+        showStep(chart, null);
+      }
     });
     step.addEventListener("keydown", (event) => {
       const next = { ArrowLeft: steps[i - 1], ArrowRight: steps[i + 1] }[event.key];
@@ -88,11 +131,26 @@ for (const chart of document.querySelectorAll(".chart")) {
   });
 }
 
-// Adds a filter to each long table. A row matches if its text columns contain all the words, even if the row was folded away.
+// Returns a menu of the values in a table's column "Type", with the index of that column. It returns null if there is no choice.
+function typeMenu(table, rows) {
+  const column = [...table.tHead.rows[0].cells].findIndex((cell) => cell.textContent === "Type");
+  const types = new Set(rows.map((row) => row.cells[column]?.textContent));
+  if (types.size < 2) {
+    return null;
+  }
+  const menu = document.createElement("select");
+  menu.setAttribute("aria-label", "Filter " + table.getAttribute("aria-label") + " by type");
+  menu.append(new Option("All types", ""), ...[...types].sort().map((type) => new Option(type, type)));
+  return { menu, column };
+}
+
+// Adds filters to each table that is long or has several types. A row matches if it has the chosen type and its text columns contain
+// all the words, even if the row was folded away.
 const minFilterRows = 8;
 for (const table of document.querySelectorAll("table.sortable")) {
   const rows = [...table.tBodies[0].rows];
-  if (rows.length < minFilterRows) {
+  const types = typeMenu(table, rows);
+  if (rows.length < minFilterRows && !types) {
     continue;
   }
   const input = document.createElement("input");
@@ -103,18 +161,21 @@ for (const table of document.querySelectorAll("table.sortable")) {
   count.setAttribute("role", "status");
   const filter = document.createElement("p");
   filter.className = "filter";
-  filter.append(input, count);
+  filter.append(input, types?.menu ?? "", count);
   table.parentElement.before(filter);
-  input.addEventListener("input", () => {
+  filter.addEventListener("input", () => {
+    const type = types?.menu.value;
     const query = input.value.trim();
     const words = query.toLowerCase().split(/\s+/);
     for (const row of rows) {
       const texts = [...row.querySelectorAll(".text")].map((cell) => cell.textContent.toLowerCase());
-      row.hidden = !words.every((word) => texts.some((text) => text.includes(word)));
+      const hasType = !type || row.cells[types.column].textContent === type;
+      row.hidden = !hasType || !words.every((word) => texts.some((text) => text.includes(word)));
     }
     const matches = rows.filter((row) => !row.hidden);
-    count.textContent = query ? `${matches.length} of ${rows.length} rows match "${query}"` : "";
-    filter.parentElement.classList.toggle("filtered", query !== "");
+    const conditions = [type, query].filter(Boolean).map((text) => `"${text}"`).join(" and ");
+    count.textContent = conditions ? `${matches.length} of ${rows.length} rows match ${conditions}` : "";
+    filter.parentElement.classList.toggle("filtered", conditions !== "");
   });
 }
 

@@ -26,6 +26,7 @@ type Figure struct {
 	Value, Previous string
 	Change          Change
 	Sparkline       *Sparkline
+	FollowsIncident bool // a card has no change, because the previous period was unusual
 }
 
 // Change is a change from the previous period.

@@ -1,0 +1,76 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+func TestRunawayChatIsNoFindingButOutagesAre(t *testing.T) {
+	type calls struct{ good, failed int } // of each kind, in one chat
+	success := []event.Event{
+		{Kind: event.MessageBot}, {Kind: event.LLMCalled, Provider: "p", Model: "m"}, {Kind: event.ToolCalled, Tool: "t"},
+	}
+	failure := slices.Clone(success)
+	failure[0].Fallback = true
+	failure[1].Error = "timeout"
+	failure[2].Error = "timeout"
+	all := []string{"Fallback rate", "LLM error rate", "Tool error rate"}
+	for name, c := range map[string]struct {
+		chats   int   // on each day
+		onDay   calls // of the other chats on the last day
+		runaway int   // the failures of a further chat on that day
+		want    []string
+	}{
+		"one runaway chat":               {chats: 24, onDay: calls{good: 5}, runaway: 300},
+		"all chats fail":                 {chats: 24, onDay: calls{failed: 5}, want: all},
+		"all chats fail in a loop":       {chats: 24, onDay: calls{failed: 60}, want: all},
+		"all chats succeed after a loop": {chats: 24, onDay: calls{good: 5, failed: 15}, want: all},
+		"a runaway chat in an incident":  {chats: 24, onDay: calls{good: 3, failed: 2}, runaway: 300, want: all},
+		"a small bot fails":              {chats: 6, onDay: calls{failed: 5}, want: all},
+		"a tiny bot fails in a loop":     {chats: 3, onDay: calls{failed: 15}, want: all},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var l chatLog
+			add := func(at time.Time, n calls) {
+				l.exchange(at, "shop", fmt.Sprint(at.Unix()), slices.Concat(slices.Repeat(failure, n.failed), slices.Repeat(success, n.good))...)
+			}
+			start := time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
+			for i := range 15 * c.chats {
+				at := start.Add(time.Duration(i) * 24 * time.Hour / time.Duration(c.chats))
+				switch {
+				case at.Day() == 15:
+					add(at, c.onDay)
+				case i%7 == 0:
+					add(at, calls{good: 4, failed: 1})
+				default:
+					add(at, calls{good: 5})
+				}
+				if at.Day() == 15 && at.Hour() == 12 && c.runaway > 0 {
+					add(at.Add(10*time.Minute), calls{failed: c.runaway})
+				}
+			}
+			var events *Events
+			l.report(t, func(e *Events, _ *Options) { events = e })
+			events.ChatLog = nil
+			for _, source := range []Source{events, historyOf(t, events)} {
+				r := mustMake(t, source, Options{Period: parsePeriod(t, "2026-03-09", "2026-03-15")}.Charted())
+				var got []string
+				for _, found := range r.findings.worse.changes {
+					if slices.Contains(all, found.KPI) {
+						got = append(got, found.KPI)
+					}
+				}
+				assert.ElementsMatch(t, c.want, got, "%T", source)
+				if c.want == nil {
+					assert.Contains(t, render(t, r.HTML), runawayNote, "%T", source)
+				}
+			}
+		})
+	}
+}
