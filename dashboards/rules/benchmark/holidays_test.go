@@ -205,10 +205,11 @@ func TestMissedRequestsOfAListedHolidayAlert(t *testing.T) {
 	}
 }
 
-// The desk is closed on Thursday and Friday, its requests expire, and nobody has listed those days.
+// The desk is closed from noon on Thursday until Monday, its requests expire, and nobody has listed those days.
 func TestUnlistedClosureOfAHelpDeskAlertsOnce(t *testing.T) {
 	t.Parallel()
-	first := deskNotifications(t, days(9, 23), days(17, 23), during(days(17, 19), acceptedShare(0)))
+	closed := during(period{17*day + 12*hour, 19 * day}, acceptedShare(0))
+	first := deskNotifications(t, days(9, 22), days(17, 22), queue(20, 1), handoverRate(0.15), closed)
 	require.Len(t, first, 1, describeAlerts(first))
 	assert.Equal(t, "BotEventsMissing", first[0].alert.Name)
 }
