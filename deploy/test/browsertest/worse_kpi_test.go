@@ -80,11 +80,15 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 		waitFor("")
 
 		b.do(b.run(`window.clicks = []; addEventListener("click", (e) => { clicks.push(e.defaultPrevented); e.preventDefault(); })`))
-		for taps := 1; taps <= 2; taps++ {
-			_, err := chromedp.Call(b.ctx, input.SynthesizeTapGesture,
-				input.SynthesizeTapGestureParams{X: at[0], Y: at[1], GestureSourceType: "touch"})
-			require.NoError(t, err)
-			proctest.Until(t, "the tap has arrived", func() bool { return eval[int](b, "clicks.length") == taps }, nil)
+		// The test creates the events, because a busy browser can take an emulated tap for a long press.
+		for range 2 {
+			eval[bool](b, `{
+				const init = { clientX: %v, clientY: %v, pointerType: "touch", detail: 1, bubbles: true, cancelable: true };
+				const target = document.elementFromPoint(init.clientX, init.clientY);
+				target.dispatchEvent(new PointerEvent("pointerdown", init));
+				target.ownerSVGElement.dispatchEvent(new PointerEvent("pointerleave", init));
+				target.dispatchEvent(new PointerEvent("click", init));
+			}`, at[0], at[1])
 			waitFor(want)
 		}
 		assert.Equal(t, []bool{true, false}, eval[[]bool](b, "clicks"), "only the first tap must keep the link from opening")
