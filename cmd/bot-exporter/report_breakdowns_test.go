@@ -78,7 +78,7 @@ func TestReportHasTheSameBreakdownsFromPrometheusAsFromEvents(t *testing.T) {
 		r, err := report.Make(t.Context(), source, report.Options{Period: period}.Charted())
 		require.NoError(t, err)
 		require.Equal(t, []string{"shop"}, r.Bots)
-		require.Len(t, r.Tables, 11)
+		require.Len(t, r.Tables, 12)
 		require.Len(t, r.Releases, 1)
 		require.WithinDuration(t, released, r.Releases[0].At, 20*time.Minute)
 	}
