@@ -1,6 +1,10 @@
 package collectors
 
-import "github.com/bot-exporter/bot-exporter/collectors/metric"
+import (
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
 
 // runawayFailures is the number of failures from which a chat is a runaway, if no other chats fail as often. It is far above
 // MaxFailuresPerChat, because the few chats of a small bot have no peers even in an outage.
@@ -18,6 +22,15 @@ type Runaway struct {
 
 // Runaway returns the increase that the latest fact has caused. Only the function that was registered with OnFact may call it.
 func (s *Set) Runaway() Runaway { return s.profiles.runaway }
+
+// StopOtherBaselines is like [Set.StopBaselines], but keeps the baselines that [Set.Runaway] needs.
+func (s *Set) StopOtherBaselines() {
+	p := s.profiles
+	p.ofChats = nil
+	for kind, learners := range p.byKind {
+		p.byKind[kind] = slices.DeleteFunc(learners, func(l *learner) bool { return !l.Repeats })
+	}
+}
 
 // RunawaysOf selects the runaway failures of the KPI with the given name, and reports whether that KPI can have any.
 func RunawaysOf(kpi string) (Count, bool) {
