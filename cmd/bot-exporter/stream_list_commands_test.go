@@ -67,9 +67,10 @@ func TestListWithoutAMappingNamesTheFlag(t *testing.T) {
 		})
 	}
 	t.Run("serve", func(t *testing.T) {
-		d := startServe(t, list.url, list.streams, "--storage.path="+t.TempDir())
-		d.Find(regexp.MustCompile(`(stopped following) stream.*\n`))
-		assert.Contains(t, d.Err.String(), advice)
+		code, _, stderr := runProgram(t, "", list.url, list.streams, "--storage.path="+t.TempDir(), "--web.listen-address=127.0.0.1:0")
+		assert.Equal(t, 1, code)
+		assert.Contains(t, stderr, advice)
+		assert.NotContains(t, stderr, "does not exist")
 	})
 }
 
@@ -195,4 +196,13 @@ func TestStreamWithACommaInItsNameIsNotAList(t *testing.T) {
 		assert.Contains(t, out, "bank", command)
 		assert.NotContains(t, out, "shop", command)
 	}
+}
+
+func TestWrongNameInAListShowsTheStreamsOfTheServer(t *testing.T) {
+	team := startSmallList(t)
+	d := startServe(t, team.readers("assistant,desk").flags("--storage.path="+t.TempDir())...)
+	d.Find(regexp.MustCompile(`(stopped following) stream.*\n`))
+	assert.Contains(t, d.Err.String(), "or create the stream; the server has the streams ASSISTANT, DESK, SURVEY")
+	assert.NotContains(t, d.Err.String(), "at risk")
+	assert.NotContains(t, d.Err.String(), "remove it from the list")
 }

@@ -20,9 +20,14 @@ func (e *Engine) Run(ctx context.Context, source stream.Source) error {
 	e.source = source
 	e.checkpointer.start()
 	retry := backoff{initial: 100 * time.Millisecond, limit: 5 * time.Second}
+	var fatal error
 	for ctx.Err() == nil {
 		err := e.follow(ctx, &retry)
 		if ctx.Err() != nil {
+			break
+		}
+		if errors.Is(err, stream.ErrListWithoutMapping) {
+			fatal = err
 			break
 		}
 		if errors.Is(err, errStalled) || errors.Is(err, errFilterChanged) {
@@ -36,7 +41,7 @@ func (e *Engine) Run(ctx context.Context, source stream.Source) error {
 	}
 	e.checkpointer.stop()
 	e.digests.wg.Wait()
-	return e.checkpointer.save()
+	return errors.Join(fatal, e.checkpointer.save())
 }
 
 // follow opens the source and applies its messages until an error occurs.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -29,6 +30,8 @@ type input struct {
 	inspection Report
 	surveyed   time.Time
 
+	otherStreams func() string // asks the server only once, because the request may violate a permission
+
 	readUntil      int64 // all earlier messages have been fetched
 	possibleLossAt time.Time
 	hasSkippedLate bool // whether skipLate has logged its warning
@@ -50,11 +53,31 @@ func (in *input) blame(err error) error {
 	switch {
 	case errors.As(err, &mismatch):
 		err = errors.New("it was re-created or has lost its newest messages")
+	case errors.Is(err, stream.ErrNoStream) && in.received.Created.IsZero():
+		err = fmt.Errorf("%w%s; correct --nats.stream, or create the stream%s", stream.ErrNoStream, in.opts.API.location(), in.otherStreams())
 	case errors.Is(err, stream.ErrNoStream):
 		err = fmt.Errorf("%w%s; correct --nats.stream, or create the stream; if it is gone for good, remove it from the list before "+
 			"the other streams delete their unread messages", stream.ErrNoStream, in.opts.API.location())
 	}
 	return &streamError{in.opts.Stream, err}
+}
+
+// describeStreams returns a clause that lists the server's streams, or "" if the NATS user may not list them.
+func (s *Source) describeStreams() string {
+	const maxListed = 20
+	ctx, cancel := context.WithTimeout(context.Background(), s.timing.request)
+	defer cancel()
+	if s.opts.API.CheckPermission(ctx, s.nc, "STREAM.NAMES") != nil {
+		return ""
+	}
+	names := StreamsOn(ctx, s.js, []string{">"})
+	if len(names) == 0 {
+		return ""
+	}
+	if len(names) > maxListed {
+		names = append(names[:maxListed], "and more")
+	}
+	return "; the server has the streams " + strings.Join(names, ", ")
 }
 
 // survey verifies the stream against the received position, and asks its leader where the messages to read end.

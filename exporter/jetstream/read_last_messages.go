@@ -2,9 +2,6 @@ package jetstream
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -24,11 +21,7 @@ func ReadLast(ctx context.Context, nc *nats.Conn, o Options, n uint64, follow ti
 	if err != nil {
 		return err
 	}
-	err = readLast(ctx, r, defaultTiming, n, follow, f)
-	if errors.Is(err, stream.ErrNoStream) && !o.MappingIsInEffect() && strings.Contains(o.Stream, ",") {
-		return fmt.Errorf("%w; %s", err, missingStreamAdvice(&o))
-	}
-	return err
+	return readLast(ctx, r, defaultTiming, n, follow, f)
 }
 
 func (s *Source) readLast(ctx context.Context, n uint64, follow time.Duration, f func(stream.Message)) error {

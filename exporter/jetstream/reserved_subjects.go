@@ -2,7 +2,6 @@ package jetstream
 
 import (
 	"cmp"
-	"strings"
 
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -29,9 +28,6 @@ func missingStreamAdvice(o *Options) string {
 	if o.MappingIsConfigured {
 		return "name your bots' stream with --nats.stream, " + otherDomain + "; if your bots use core NATS, add --nats.create-stream " +
 			"and --nats.subjects"
-	}
-	if strings.Contains(o.Stream, ",") {
-		return "a list of streams requires --mapping.file, as " + stream.MappingGuide + " describes"
 	}
 	if AreReserved(o.Subjects...) {
 		return "name your stream with --nats.stream (and your mapping, if any, with --mapping.file), create the stream with " +

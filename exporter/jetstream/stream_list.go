@@ -38,7 +38,7 @@ func (o *Options) MayBeList(known stream.Position) bool {
 
 func (s *Source) reader(ctx context.Context, known stream.Position) (Reader, error) {
 	if !s.opts.MayBeList(known) {
-		return s, nil
+		return s, s.refuseListWithoutMapping(ctx, known)
 	}
 	if known.IsIn(s.opts.Stream) {
 		return newMerger(s)
@@ -55,6 +55,17 @@ func (s *Source) reader(ctx context.Context, known stream.Position) (Reader, err
 		return newMerger(s)
 	}
 	return s, nil
+}
+
+func (s *Source) refuseListWithoutMapping(ctx context.Context, known stream.Position) error {
+	if known.Stream == s.opts.Stream || s.opts.Create != nil {
+		return nil
+	}
+	isList, err := s.IsList(ctx)
+	if isList {
+		return fmt.Errorf("cannot read --nats.stream=%s: %w", s.opts.Stream, stream.ErrListWithoutMapping)
+	}
+	return err
 }
 
 // IsList reports whether Options.Stream is a list, rather than a stream with a comma in its name. If that stream may still be created,
