@@ -29,6 +29,9 @@ type Decoder struct {
 	header  attributes
 	raw     rawMessage
 	slow    slowParser
+
+	rejectedBot string // the bot of the last message, if it was rejected
+	reportedBot uint32 // the BotHash in the last message, if it was a dead letter
 }
 
 // NewDecoder returns a Decoder. Every value of c is valid.
@@ -55,6 +58,8 @@ func NewDecoder(c Config) *Decoder {
 // while e is in use.
 func (d *Decoder) Decode(header map[string][]string, payload []byte, e *Event) error {
 	*e = Event{}
+	d.rejectedBot = ""
+	d.reportedBot = 0
 	// Returning d.decode(...) directly would wrap a nil *Reject in a non-nil error.
 	if r := d.decode(header, payload, e); r != nil {
 		return r
@@ -95,12 +100,27 @@ func (d *Decoder) decode(header map[string][]string, payload []byte, e *Event) *
 	}
 	e.Mapped = d.mapped
 	r := d.raw.validate(d.prefix, e)
-	if r != nil && r.Reason == UnknownType && d.raw.get(fType).s == DeadLetter {
-		if reported := parseDeadLetter(payload); reported != nil {
+	if r == nil {
+		return nil
+	}
+	if bot := d.raw.get(fBot); bot.kind == '"' {
+		d.rejectedBot = bot.s
+	}
+	if r.Reason == UnknownType && d.raw.get(fType).s == DeadLetter {
+		if reported, bot := parseDeadLetter(payload); reported != nil {
+			d.reportedBot = bot
 			return reported
 		}
 	}
 	return r
+}
+
+// RejectedBot returns the BotHash of the last message if it was rejected and names a bot. Otherwise, it returns 0.
+func (d *Decoder) RejectedBot() uint32 {
+	if d.rejectedBot == "" {
+		return d.reportedBot
+	}
+	return BotHash(Normalize(d.rejectedBot))
 }
 
 // parse parses payload into d.raw and reports whether it is well-formed JSON. It tries the fast

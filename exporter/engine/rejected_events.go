@@ -22,6 +22,7 @@ type Rejected struct {
 	// ReceiverRejected is the number of events that an HTTP receiver rejected. It is set only if
 	// the message is a receiver's report of those rejections.
 	ReceiverRejected uint64 `json:"refused,omitempty"`
+	Bot              uint32 `json:"-"` // see event.Decoder.RejectedBot
 }
 
 const (
@@ -42,10 +43,11 @@ type rejectLog struct {
 	suppressed uint64 // rejections that have not been logged since the last log line
 }
 
-func (r *rejectHistory) add(m *stream.Message, reject event.Reject, log *slog.Logger) {
+func (r *rejectHistory) add(m *stream.Message, reject event.Reject, bot uint32, log *slog.Logger) {
 	name, seq := m.Origin()
 	entry := Rejected{
 		time.Unix(0, m.Time).UTC(), m.Subject, name, seq, reject.Reason.String(), reject.Field, reject.Kind.String(), reject.ReceiverRejected,
+		bot,
 	}
 	// Clear the number of rejected events, because the struct is used as a map key below. Its other
 	// fields have few possible values, so the map stays small.

@@ -11,6 +11,7 @@ import (
 type Result struct {
 	Reject   *event.Reject    // nil for a valid event
 	Misnamed []event.Misnamed // well-known wrong field names in the event
+	Bot      uint32           // see event.Decoder.RejectedBot
 	Event    event.Event      // last, so that the small fields share a cache line
 }
 
@@ -100,6 +101,7 @@ func (d *Decoder) decodeEvent(header map[string][]string, payload []byte) {
 	if err := d.events.Decode(header, payload, &result.Event); err != nil {
 		result.Reject = err.(*event.Reject) //nolint:errorlint,errcheck // Decode only returns *event.Reject
 	}
+	result.Bot = d.events.RejectedBot()
 	kind := result.Event.Kind
 	if result.Reject != nil {
 		kind = result.Reject.Kind
@@ -112,6 +114,7 @@ func (d *Decoder) add() *Result {
 	d.results = slices.Grow(d.results, 1)[:len(d.results)+1]
 	result := &d.results[len(d.results)-1]
 	result.Reject = nil
+	result.Bot = 0
 	clear(result.Misnamed) // the keys refer to an earlier payload
 	result.Misnamed = result.Misnamed[:0]
 	return result

@@ -19,6 +19,7 @@ import (
 // Detector examines events and keeps the warnings about them. It is not safe for concurrent use.
 type Detector struct {
 	Chats chatsample.Sample // its problems are of the kinds EventFields and Handovers
+	Saved []SavedProblem
 
 	log      *slog.Logger
 	warnings warningTable

@@ -1,6 +1,7 @@
 package receive
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -35,6 +36,7 @@ func TestRejectedEventsBecomeAggregatedDeadLetters(t *testing.T) {
 	require.Equal(t, want, r.Rejections())
 	require.Less(t, len(r.Stored()), times)
 	require.NotContains(t, r.Payloads(), "secret")
+	require.Contains(t, r.Payloads(), fmt.Sprintf(`"bot_hash":%d`, event.BotHash("secret")))
 }
 
 // An event that reuses the ID of a different event is reported, but a retry of the same event is

@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
@@ -35,7 +37,7 @@ type botRow struct {
 }
 
 // newBotTable lists the bots that have problems first, and then the bots with the most chats.
-func newBotTable(families []metric.Family, problems map[string][]string, services []tracesummary.Report, now time.Time,
+func newBotTable(families []metric.Family, problemsOf func(bot string) []string, services []tracesummary.Report, now time.Time,
 	windows []time.Duration) (botTable, error) {
 	sheet, err := report.CurrentByBot(families, now, windows, collectors.Chats, collectors.UniqueUsers)
 	if err != nil {
@@ -46,7 +48,7 @@ func newBotTable(families []metric.Family, problems map[string][]string, service
 	nan := math.NaN()
 	row := func(name string) *botRow {
 		if bots[name] == nil {
-			bots[name] = &botRow{Name: name, Chats: nan, Users: nan, Problems: problems[name]}
+			bots[name] = &botRow{Name: name, Chats: nan, Users: nan, Problems: problemsOf(name)}
 		}
 		return bots[name]
 	}
@@ -81,6 +83,15 @@ func newBotTable(families []metric.Family, problems map[string][]string, service
 	table.Rows = rows[:min(len(rows), maxListedBots)]
 	table.More = max(0, len(rows)-maxListedBots)
 	return table, nil
+}
+
+// problemsOf returns short descriptions of the warnings and the recent rejections of a bot.
+func (d *statusPageData) problemsOf(bot string) []string {
+	isOfBot := func(r engine.Rejected) bool { return r.Bot == event.BotHash(bot) && isRecent(&r, d.Status.Clock) }
+	if slices.ContainsFunc(d.Rejects, isOfBot) {
+		return append([]string{"Rejected events"}, d.Mistakes.ByBot[bot]...)
+	}
+	return d.Mistakes.ByBot[bot]
 }
 
 // traceProblem is the problem of a bot whose traces have a warning.

@@ -93,7 +93,7 @@ func TestBotsAreSortedByChatsAndShowTheirLatestChannel(t *testing.T) {
 		id := strconv.Itoa(i)
 		set.Apply(int64(start+i)*1e9, &event.Event{Kind: event.MessageUser, ID: id, Bot: pair[0], Channel: pair[1], Chat: id, User: "u"}, nil)
 	}
-	table, err := newBotTable(set.Families(), nil, nil, time.Unix(start+9, 0), []time.Duration{7 * 24 * time.Hour})
+	table, err := newBotTable(set.Families(), new(statusPageData).problemsOf, nil, time.Unix(start+9, 0), []time.Duration{7 * 24 * time.Hour})
 	require.NoError(t, err)
 	got := []string{table.UsersWindow}
 	for _, b := range table.Rows {

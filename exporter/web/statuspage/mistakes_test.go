@@ -3,6 +3,7 @@ package statuspage
 import (
 	"fmt"
 	"html"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -27,6 +28,7 @@ func TestStatusPageShowsLikelyMistakesWithoutPersonalData(t *testing.T) {
 	send("/b", "message.bot", "long", `"chat":"c-1","message":"`+strings.Repeat("secret ", 30)+`"`)
 	send("/b", "message.user", "template", `"chat":"c-1","user":"secret-{{id}}","content":"secret"`)
 	send("/b", "message.user", "rejected", `"conversation_id":"secret","user":"u-1"`)
+	send("/b", "message.user", "extra", `"chat":"c-1","user":"u-1","user_id":"7"`) // needs no hint
 	send("/b", "llm.called", "usage", `"provider":"p","model":"m","prompt_tokens":5`)
 	send(mistakes.TraceSourcePrefix+"a", "message.user", "traced", `"chat":"c-1","user":"user"`)
 	for i := range 30 {
@@ -35,7 +37,7 @@ func TestStatusPageShowsLikelyMistakesWithoutPersonalData(t *testing.T) {
 		send("/b", "message.user", "loadtest", fmt.Sprintf(`"chat":"c-%d","user":"guest","env":"TEST"`, i))
 	}
 	letter, err := (&event.Reject{Reason: event.MissingField, Kind: event.MessageUser, Field: "data.user", ReceiverRejected: 2}).
-		DeadLetter("/receive", "1")
+		DeadLetter("/receive", "1", 0)
 	require.NoError(t, err)
 	add(letter)
 
@@ -58,4 +60,31 @@ func TestStatusPageShowsLikelyMistakesWithoutPersonalData(t *testing.T) {
 	}
 	require.Equal(t, len(warnings), strings.Count(text, "Likely mistake."), text)
 	require.NotContains(t, text, "secret")
+}
+
+func TestRowOfABotNamesItsRejectedEvents(t *testing.T) {
+	var list []stream.Message
+	add := func(payload []byte) {
+		list = append(list, stream.Message{Seq: uint64(len(list) + 1), Time: time.Now().UnixNano(), Data: payload})
+	}
+	send := func(kind, bot, chat string) {
+		add(fmt.Appendf(nil, `{"specversion":"1.0","id":"%d","source":"/b","type":"bot.%s","data":{"bot":%q,"channel":"web","chat":%q,"user":"u"}}`,
+			len(list), kind, bot, chat))
+	}
+	for _, bot := range []string{"healthy", "no-chat", "wrong-type", "over-http"} {
+		send("message.user", bot, "c-1")
+	}
+	send("message.user", "no-chat", "")
+	send("mesage.user", "wrong-type", "c-1")
+	letter, err := (&event.Reject{Reason: event.UnknownType, ReceiverRejected: 1}).DeadLetter("/receive", "1", event.BotHash("over-http"))
+	require.NoError(t, err)
+	add(letter)
+
+	var marked []string
+	for row := range strings.SplitSeq(run(t, Options{HasReport: true}, list...).page(), "<tr>") {
+		if strings.Contains(row, ">Rejected events<") {
+			marked = append(marked, regexp.MustCompile(`bot=([a-z-]+)`).FindStringSubmatch(row)[1])
+		}
+	}
+	require.ElementsMatch(t, []string{"no-chat", "wrong-type", "over-http"}, marked)
 }

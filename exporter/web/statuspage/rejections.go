@@ -48,13 +48,15 @@ func describeRejections(registry prometheus.Gatherer, reads func() map[string]fl
 func recentRejectReasons(rejects []engine.Rejected, now time.Time) string {
 	var reasons []string
 	for _, r := range rejects {
-		if now.Sub(r.Time) < time.Hour {
+		if isRecent(&r, now) {
 			reasons = append(reasons, r.Reason)
 		}
 	}
 	slices.Sort(reasons)
 	return strings.Join(slices.Compact(reasons), ", ")
 }
+
+func isRecent(r *engine.Rejected, now time.Time) bool { return now.Sub(r.Time) < time.Hour }
 
 func rejectionsByReason(registry prometheus.Gatherer) map[string]float64 {
 	families, _ := registry.Gather() // partial results are good enough

@@ -22,6 +22,7 @@ import (
 type deadLetterQueue struct {
 	mu      sync.Mutex
 	pending map[event.Reject]uint64 // rejections that have not been sent yet
+	bots    map[event.Reject]uint32 // the event.BotHash of the latest pending rejection
 
 	// Only the goroutine that calls FlushDeadLetters uses the following fields.
 	source  string
@@ -38,6 +39,26 @@ const (
 // Reject queues a dead letter that reports the given number of events as rejected for the same
 // reason.
 func (p *Publisher) Reject(why event.Reject, count uint64) { p.deadLetters.add(why, count) }
+
+// NameBot adds an [event.BotHash] to the next dead letter for a reason, so that the status page can mark that bot.
+func (p *Publisher) NameBot(why event.Reject, bot uint32) {
+	q := &p.deadLetters
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.bots == nil {
+		q.bots = map[event.Reject]uint32{}
+	}
+	q.bots[why] = bot
+}
+
+// takeBot returns and forgets the hash that NameBot has set.
+func (q *deadLetterQueue) takeBot(why event.Reject) uint32 {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	bot := q.bots[why]
+	delete(q.bots, why)
+	return bot
+}
 
 func (q *deadLetterQueue) add(why event.Reject, count uint64) {
 	q.mu.Lock()
@@ -103,8 +124,9 @@ func (p *Publisher) FlushDeadLetters(ctx context.Context) {
 }
 
 func (p *Publisher) publishDeadLetter(ctx context.Context, why event.Reject, count uint64, id string) error {
+	bot := p.deadLetters.takeBot(why)
 	why.ReceiverRejected = count
-	payload, err := why.DeadLetter(p.deadLetters.source, id)
+	payload, err := why.DeadLetter(p.deadLetters.source, id, bot)
 	if err != nil {
 		return err
 	}
