@@ -30,9 +30,9 @@ func readREADMEBlocks(t *testing.T) readmeBlocks {
 	require.Len(t, blocks, 8, "a test must run every shell block of the README")
 	return readmeBlocks{
 		demo:           blocks[0],
-		countOwnJSON:   inOwnTerminal(blocks[1]),
-		startEmbedded:  inOwnTerminal(blocks[2]),
-		sendEvent:      blocks[3],
+		startEmbedded:  inOwnTerminal(blocks[1]),
+		sendEvent:      blocks[2],
+		countOwnJSON:   inOwnTerminal(blocks[3]),
 		startOnNATS:    inOwnTerminal(blocks[4]),
 		copyRules:      strings.ReplaceAll(blocks[5], " /etc/", " etc/"),
 		copyDashboards: fillPlaceholders(blocks[6]),
