@@ -34,6 +34,12 @@ func TestHandoversThatRelease12LeftOpenCountAsWithoutTheUpgrade(t *testing.T) {
 				r.apply([]byte(line))
 			}
 			want := reference.Compute([]byte(strings.Join(s.events, "\n")), reference.Defaults())
+			// Release 0.12.0 did not split the ratings by handler, so those counters have only the later ratings.
+			for id, earlier := range reference.Compute([]byte(strings.Join(s.events[:s.beforeUpgrade], "\n")), reference.Defaults()) {
+				if strings.HasPrefix(id, "bot_csat_handler_") {
+					want[id] -= earlier
+				}
+			}
 			compare(t, want, series(r.set, r.set.Clock()))
 		})
 	}

@@ -26,6 +26,16 @@ var (
 		"Sum of the latest CSAT ratings of all chats. Decreases when a user lowers a rating.")
 	CSATOffered = metric.Counter("bot_csat_offered_total",
 		"Number of CSAT surveys shown to users. Reminders for the same chat are not counted.")
+
+	CSATHandlerVotes = metric.Counter("bot_csat_handler_votes_total",
+		"Number of chats that received a CSAT rating before any handover (bot) or after a handover (operator). A chat can have both.",
+		metric.EnumLabel[responder]("handler"))
+	CSATHandlerPoints = metric.Counter("bot_csat_handler_points_total",
+		"Sum of the CSAT ratings before any handover or after a handover, including the points by which users raised them.",
+		metric.EnumLabel[responder]("handler"))
+	CSATHandlerLowered = metric.Counter("bot_csat_handler_lowered_points_total",
+		"Number of points by which users lowered their CSAT ratings before any handover or after a handover.",
+		metric.EnumLabel[responder]("handler"))
 )
 
 // score is a CSAT rating used as a label value.
@@ -54,6 +64,11 @@ var (
 	// value remains right if the exporter loses its state.
 	AverageFirstScore = Mean("", "", UnitScore, All(CSATScore))
 
+	CSATWithoutAgent = csatOf(answeredByBot, "CSAT without a human agent",
+		"Average CSAT rating of the chats that the bot had handled alone when they were rated, from 1 to 5.")
+	CSATWithAgent = csatOf(answeredByOperator, "CSAT with a human agent",
+		"Average CSAT rating of the chats that were rated after a handover, from 1 to 5. It includes missed handovers and tickets.")
+
 	Votes = Number("Total number of votes",
 		"Number of chats that received a CSAT rating. A changed rating is not counted again.",
 		All(CSATScore))
@@ -72,6 +87,15 @@ var (
 
 	allVotes = NetChange(CSATVotes).withLegacy(All(CSATScore))
 )
+
+// csatOf returns the average of the latest CSAT ratings for the bot alone, or after a handover.
+func csatOf(handler responder, name, description string) KPI {
+	points := All(CSATHandlerPoints).Without(All(CSATHandlerLowered))
+	return KPI{
+		Name: name, Description: description, Unit: UnitScore,
+		Numerator: points.Is("handler", handler), Denominator: All(CSATHandlerVotes).Is("handler", handler),
+	}.bounded(1, 5).lowIsBad()
+}
 
 // CSATBaseline observes the first CSAT rating of each chat.
 var CSATBaseline = &Baseline{
@@ -130,6 +154,24 @@ func newSatisfaction(d deps) *Module {
 	first := metric.NewHistogramVec(CSATScore, d.pairs)
 	changes := metric.NewCounterVec2[score, score](CSATChanges, d.pairs)
 	offered := metric.NewCounterVec(CSATOffered, d.pairs)
+	handlerVotes := metric.NewCounterVec1[responder](CSATHandlerVotes, d.pairs)
+	handlerPoints := metric.NewCounterVec1[responder](CSATHandlerPoints, d.pairs)
+	handlerLowered := metric.NewCounterVec1[responder](CSATHandlerLowered, d.pairs)
+	countForHandler := func(f *session.Fact) {
+		handler := answeredByBot
+		if f.CSATForAgent {
+			handler = answeredByOperator
+		}
+		switch {
+		case f.FirstOfHandler:
+			handlerVotes.Inc(f.Pair, handler)
+			handlerPoints.Add(f.Pair, handler, uint64(f.CSAT))
+		case f.PreviousCSAT > f.CSAT:
+			handlerLowered.Add(f.Pair, handler, uint64(f.PreviousCSAT-f.CSAT))
+		case f.PreviousCSAT != 0:
+			handlerPoints.Add(f.Pair, handler, uint64(f.CSAT-f.PreviousCSAT))
+		}
+	}
 	var value metric.HistogramValue
 	current := func(p metric.Pair, v score) float64 { return float64(value.Classic[v-1]) + netChanges(changes, p, v) }
 	votes := metric.NewRunningTotal(CSATVotes, d.pairs, func(dst []float64, _ int64) []float64 {
@@ -154,7 +196,8 @@ func newSatisfaction(d deps) *Module {
 	})
 	return &Module{
 		Name: "satisfaction", Title: "User satisfaction",
-		families: []metric.Family{first, changes, votes, points, offered},
+		families: []metric.Family{first, changes, votes, points, offered, handlerVotes, handlerPoints, handlerLowered},
+		optional: []metric.Family{handlerVotes, handlerPoints, handlerLowered},
 		kinds:    []event.Kind{event.CSATOffered, event.CSATSubmitted},
 		count: func(f *session.Fact) {
 			if f.FirstSurvey {
@@ -164,12 +207,14 @@ func newSatisfaction(d deps) *Module {
 				first.Observe(f.Pair, int64(f.CSAT), 1)
 			}
 			changes.Inc(f.Pair, score(f.PreviousCSAT), score(f.CSAT))
+			countForHandler(f)
 		},
 		Signals: []Signal{
-			signal("CSAT ratings", All(CSATScore), CSATVotes, CSATPoints).from(event.CSATSubmitted).reveals(AspectRating).inColumn("csat"),
+			signal("CSAT ratings", All(CSATScore), CSATVotes, CSATPoints, CSATHandlerVotes).
+				from(event.CSATSubmitted).reveals(AspectRating).inColumn("csat"),
 			signal("CSAT survey offers", All(CSATOffered)).from(event.CSATOffered),
 		},
-		KPIs:       []KPI{AverageCSAT, Votes, SatisfiedUsers, ResponseRate},
+		KPIs:       []KPI{AverageCSAT, CSATWithoutAgent, CSATWithAgent, Votes, SatisfiedUsers, ResponseRate},
 		Baselines:  []*Baseline{CSATBaseline, RatingsBaseline},
 		Breakdowns: []Breakdown{scoreTable},
 		Headlines:  []KPI{AverageCSAT, Votes, ResponseRate},

@@ -50,6 +50,7 @@ func TestQueriesAreShort(t *testing.T) {
 	const perOpenChats = 110    // the containment rate waits for the open chats of a new bot
 	const perLateAnswers = 130  // a count of missed handovers subtracts the late answers
 	const perUntimed = 130      // a count of replies adds the replies without a time
+	const perLowered = 100      // the CSAT score of the bot or of human agents subtracts the lowered ratings
 	const perNonFallbacks = 65  // the filter of the fallback rate reads a second counter
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		if strings.Contains(where, "/Firing alerts/") { // most of this query finds the likely cause, and the time range of each link
@@ -88,6 +89,7 @@ func TestQueriesAreShort(t *testing.T) {
 		limit += perLateAnswers * strings.Count(value, "bot_handover_late_total")
 		limit += perSenderFilter * strings.Count(value, " on (bot, channel) ")
 		limit += perUntimed * strings.Count(value, "_untimed_total")
+		limit += perLowered * strings.Count(value, collectors.CSATHandlerLowered.Name)
 		limit += perNonFallbacks * strings.Count(value, collectors.NonFallbacks.Name)
 		limit += perOpenChats * strings.Count(value, "delta(bot_chats_open")
 		assert.LessOrEqual(t, queryLength(value), limit, where)

@@ -49,6 +49,8 @@ func (b *board) ratingsByScore() *panel {
 func satisfactionBoard(b *board) {
 	b.line(tileHeight,
 		b.kpi(collectors.AverageCSAT).noValue(noVote),
+		b.kpi(collectors.CSATWithoutAgent).noValue("No ratings without a handover"),
+		b.kpi(collectors.CSATWithAgent).noValue("No ratings after a handover"),
 		b.kpi(collectors.Votes).noValue(noVote),
 		b.kpi(collectors.ResponseRate).noValue(noSurvey),
 	)

@@ -89,9 +89,12 @@ func NewCounterVec1[A Enum](d *Def, p *Pairs) *CounterVec1[A] {
 // Inc adds one to the series of the (bot, channel) pair p and the label value a. It does nothing if
 // a is the zero value, which means absent. For a counter without bot and channel labels, p must be
 // 0.
-func (c *CounterVec1[A]) Inc(p Pair, a A) {
+func (c *CounterVec1[A]) Inc(p Pair, a A) { c.Add(p, a, 1) }
+
+// Add is like Inc, but adds n.
+func (c *CounterVec1[A]) Add(p Pair, a A, n uint64) {
 	if a != 0 {
-		c.v[int(p)*c.stride+int(a)-1]++
+		c.v[int(p)*c.stride+int(a)-1] += n
 	}
 }
 

@@ -131,24 +131,21 @@ func (t *State) replaceAnonymous(f *Fact, named identity, previous table.Key) {
 		return
 	}
 	record, _ := t.users.known.Get(from)
-	t.cancelVisits(f, from, &record)
+	dates := t.datesOf(from, &record)
+	t.cancelVisits(f, &record, dates)
 	t.users.erase(from)
 	t.users.persons.Delete(anonymous)
 	lastSeen := int64(record.last-minuteOf(0)) * nanosPerMinute
-	to := t.seeUser(f, named, lastSeen, record.asked.hour() != 0)
+	to := t.seeUser(f, named, lastSeen, dates.seen, record.asked.hour() != 0)
 	t.days.rename(from, to, f.Pair)
 	f.NewUser = f.NewUser && t.isUncounted(f.chat, previous)
 }
 
 // cancelVisits takes back the visits of a user's record.
-func (t *State) cancelVisits(f *Fact, id table.Key, record *user) {
+func (t *State) cancelVisits(f *Fact, record *user, dates visitDates) {
 	_, device, browser := t.Group(int(record.group()))
-	late, _ := t.users.pastMidnight.Get(id)
-	lastSeen := t.dateOf(record.last)
-	t.correctVisit(f, Visit{Cohort: CohortActive, Device: device, Browser: browser, Users: -1}, lastSeen)
-	// The hour of the first visit can span midnight, and most chats last less than an hour.
-	firstSeen := t.dateOf(min(60*record.first.hour()+59, record.last))
-	t.correctVisit(f, Visit{Cohort: CohortNew, Users: -1}, firstSeen)
-	t.correctVisit(f, Visit{Cohort: CohortReturning, Users: -1}, t.dateOfHour(record.returned.hour(), late.returned))
-	t.correctVisit(f, Visit{Cohort: CohortRequestedHandover, Users: -1}, t.dateOfHour(record.asked.hour(), late.asked))
+	t.correctVisit(f, Visit{Cohort: CohortActive, Device: device, Browser: browser, Users: -1}, dates.seen)
+	t.correctVisit(f, Visit{Cohort: CohortNew, Users: -1}, dates.first)
+	t.correctVisit(f, Visit{Cohort: CohortReturning, Users: -1}, dates.returned)
+	t.correctVisit(f, Visit{Cohort: CohortRequestedHandover, Users: -1}, dates.asked)
 }

@@ -28,7 +28,7 @@ func stateWithReportRecords(t *testing.T) *State {
 }
 
 func reportRecords(s *State) []int {
-	return []int{s.handled.chats.Len(), s.handled.byPerson.Len(), s.users.pastMidnight.Len()}
+	return []int{s.handled.chats.Len(), s.handled.byPerson.Len(), s.users.dates.Len()}
 }
 
 func TestEraseRemovesTheLinkFromAPersonToAHandledChat(t *testing.T) {

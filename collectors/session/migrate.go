@@ -12,7 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
-// This file reads the checkpoints of earlier releases, whose sections have version 1, 3, 4 or 5.
+// This file reads the checkpoints of earlier releases, whose sections have version 1, 3, 4, 5 or 6.
 
 // firstVersion lists the sections that earlier versions lack. Their tables start empty. Version 1
 // had no person records, and kept ratings only within open chats.
@@ -57,6 +57,8 @@ func (t *State) withMigrations(read sectionReader) sectionReader {
 // loadOldVersion reads a section if its encoding differs from the current encoding, and reports whether it has done so.
 func (t *State) loadOldVersion(section string, r *codec.Reader) bool {
 	switch {
+	case section == VisitsSection && r.Version < 7:
+		t.users.dates.Restore(r, t.getHoursPastMidnight)
 	case section == mainSection && r.Version < 3:
 		t.loadSmallV1(r)
 	case section == mainSection && r.Version < 5: // only messages moved the clock
@@ -261,4 +263,19 @@ func (t *State) LastSeen(f func(metric.Pair, int64)) {
 			}
 		}
 	}
+}
+
+// getHoursPastMidnight reads the hours of a user's latest return and handover request, which were stored only if they spanned
+// midnight and the event came after it.
+func (t *State) getHoursPastMidnight(r *codec.Reader, d *visitDates) {
+	endOf := func(hour uint64) Date {
+		if hour == 0 {
+			return Never
+		}
+		return t.dateOf(60*uint32(hour) + 59)
+	}
+	d.first = Never
+	d.returned = endOf(r.Uint())
+	d.asked = endOf(r.Uint())
+	d.seen = max(d.returned, d.asked)
 }

@@ -32,6 +32,9 @@ type agentRating uint32
 type csatRating struct {
 	score     event.Score // the latest score; 0 if the user has not answered
 	isOffered bool
+
+	wasEscalated bool // the chat has closed as escalated
+	isForAgent   bool // the latest score came after a handover
 }
 
 // maxAgents limits the number of interned agent names. All further agents become otherAgent.
@@ -138,6 +141,22 @@ func (t *State) offerSurvey(f *Fact, key uint64) {
 	trim(&r.csat, r.max)
 }
 
+// rememberEscalated notes that a chat has closed as escalated, because its CSAT rating can come later.
+func (t *State) rememberEscalated(key uint64) {
+	r := &t.ratings
+	r.csat.Touch(key, t.clock, t.clock-r.window).wasEscalated = true
+	trim(&r.csat, r.max)
+}
+
+// hasHadHandover reports whether the chat that a CSAT rating belongs to has reached the help desk. c is nil if the chat is not open.
+func (t *State) hasHadHandover(c *chat, key uint64, v *csatRating) bool {
+	if c != nil && (c.has(flagStarted) || c.isEscalated()) {
+		return c.isEscalated()
+	}
+	_, hasCase := t.caseOf(key)
+	return v.wasEscalated || hasCase
+}
+
 // applyCSAT records a first or changed CSAT rating. If the chat ID was used for several chats, the
 // rating belongs to the chat that started most recently. c is nil if the chat is not open.
 func (t *State) applyCSAT(f *Fact, c *chat, key uint64) {
@@ -149,6 +168,9 @@ func (t *State) applyCSAT(f *Fact, c *chat, key uint64) {
 		f.PreviousCSAT = v.score
 	}
 	v.score = f.CSAT
+	f.CSATForAgent = v.isForAgent || t.hasHadHandover(c, key, v)
+	f.FirstOfHandler = f.FirstCSAT || f.CSATForAgent != v.isForAgent
+	v.isForAgent = f.CSATForAgent
 	trim(&r.csat, r.max)
 	if c == nil || !c.has(flagStarted) {
 		t.rateHandled(f, key, func(closed *handledChat) { closed.badCSAT = isBadCSAT(f.CSAT) })

@@ -22,6 +22,8 @@ var scriptEvents = map[string]event.Event{
 	"answer":       {Kind: event.MessageBot},
 	"call":         {Kind: event.LLMCalled},
 	"handover":     {Kind: event.HandoverRequested, User: "ada"},
+	"ticket":       {Kind: event.HandoverRequested, User: "ada", Via: event.ViaTicket},
+	"agent":        {Kind: event.MessageOperator},
 	"end":          {Kind: event.ChatEnded},
 	"resolve":      {Kind: event.ChatEnded, Resolved: true},
 	"up":           {Kind: event.FeedbackGiven, Message: "1", Rating: event.Positive},
@@ -34,7 +36,7 @@ var scriptEvents = map[string]event.Event{
 
 // scriptCase is a sequence of events, and what a test expects to see in their facts. The script starts on 2 March 2026 at 09:00 UTC.
 // Each word is a pause such as 5m, the ID of the chat for the following events such as B:, or a key of scriptEvents. An event gets a
-// segment with a suffix such as /acme.
+// segment with a suffix such as /acme, and an earlier time with a suffix such as ~5m.
 type scriptCase struct{ script, want string }
 
 // checkScripts runs each case twice, the second time with a restart in each pause.
@@ -68,6 +70,7 @@ func runScript(t *testing.T, cfg Config, script string, restarts bool, describe 
 		case strings.HasSuffix(word, ":"):
 			chat = word
 		default:
+			word, age, isLate := strings.Cut(word, "~")
 			name, segment, _ := strings.Cut(word, "/")
 			e, ok := scriptEvents[name]
 			require.True(t, ok, "unknown event %s", name)
@@ -75,6 +78,12 @@ func runScript(t *testing.T, cfg Config, script string, restarts bool, describe 
 			e.Channel = "kiosk"
 			e.Chat = chat
 			e.Segment = segment
+			if isLate {
+				delay, err := time.ParseDuration(age)
+				require.NoError(t, err)
+				e.Time = at - int64(delay)
+				e.HasTime = true
+			}
 			seen = append(seen, describe(l.state.Apply(&e, at))...)
 		}
 	}

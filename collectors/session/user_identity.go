@@ -145,7 +145,7 @@ func (t *State) rename(f *Fact, w identity, device, browser bool) {
 	if to := t.hash.identity(w.key, g.device, g.browser); t.users.rename(from, to, g) {
 		t.days.rename(from, to, p)
 		renamed, _ := t.users.known.Get(to)
-		t.reportRenamedUser(f, renamed.last, client{d, b}, client{g.device, g.browser})
+		t.reportRenamedUser(f, t.datesOf(to, &renamed).seen, client{d, b}, client{g.device, g.browser})
 	}
 }
 

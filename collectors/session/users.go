@@ -81,7 +81,7 @@ type users struct {
 	sweep   uint32   // number of table shards still to be scanned for expired users and persons
 	next    uint32   // next shard to scan
 
-	pastMidnight table.Map[pastMidnight] // has the same keys as known, but only for a few users
+	dates table.Map[visitDates] // has the same keys as known, but only for a few users
 }
 
 func newUsers(cfg Config) users {
@@ -129,7 +129,7 @@ func (u *users) advance(clock int64) (shard int, swept bool) {
 	shard = int(u.next)
 	u.known.DeleteIf(shard, u.expired)
 	u.persons.DeleteIf(shard, u.personExpired)
-	u.pastMidnight.DeleteIf(shard, u.pastMidnightExpired)
+	u.dates.DeleteIf(shard, u.datesExpired)
 	u.next = (u.next + 1) % uint32(u.known.Shards())
 	u.sweep--
 	return shard, true
@@ -145,7 +145,6 @@ type sighting struct {
 	returns bool   // the activity starts a return visit
 	newHour bool   // the hour in which the user was last seen has changed
 	last    uint32 // hour in which the user was last seen
-	minute  uint32 // minute of the activity
 	before  user   // the user's record before the activity
 }
 
@@ -161,7 +160,7 @@ func (u *users) see(id table.Key, g groupKey, at int64, asks bool) (s sighting) 
 		*v = user{}
 		fresh = true
 	}
-	s = sighting{fresh: fresh, newHour: fresh, minute: minute, before: *v}
+	s = sighting{fresh: fresh, newHour: fresh, before: *v}
 	if fresh {
 		v.last = minute
 		v.first = packedHour(hour)
@@ -221,10 +220,10 @@ func (u *users) rename(from, to table.Key, g groupKey) bool {
 	u.groups[v.group()].active.add(v.hour(), u)
 	*w = v
 	u.known.Delete(from)
-	if late, ok := u.pastMidnight.Get(from); ok {
-		u.pastMidnight.Delete(from)
-		moved, _ := u.pastMidnight.Put(to)
-		*moved = late
+	if dates, ok := u.dates.Get(from); ok {
+		u.dates.Delete(from)
+		moved, _ := u.dates.Put(to)
+		*moved = dates
 	}
 	return true
 }

@@ -37,27 +37,53 @@ type Visit struct {
 	Users           int  // 1, or -1 to correct an earlier Visit
 }
 
-// VisitsSection is the name of the checkpoint section that holds users.pastMidnight.
+// VisitsSection is the name of the checkpoint section that holds users.dates.
 const VisitsSection = "session.visits"
 
-// pastMidnight tells the date of a user's latest return and handover request in time zones such as India's.
-// A user record has only their hours in UTC, and in those zones one such hour spans midnight. Each field
-// holds the hour if the event was in the part after midnight.
-type pastMidnight struct{ returned, asked uint32 }
+// visitDates holds the dates of a user's first visit and latest visits. They are dates of stream time, so that a report counts a
+// user on the same day as the user's chat. The user's record implies them, unless an event has arrived after midnight, or an hour in
+// UTC spans midnight, as in India.
+type visitDates struct{ first, seen, returned, asked Date }
 
-func putPastMidnight(w *codec.Writer, p *pastMidnight) {
-	w.Uint(uint64(p.returned))
-	w.Uint(uint64(p.asked))
+var noVisits = visitDates{Never, Never, Never, Never}
+
+func putVisitDates(w *codec.Writer, d *visitDates) {
+	w.Int(int64(d.first))
+	w.Int(int64(d.seen))
+	w.Int(int64(d.returned))
+	w.Int(int64(d.asked))
 }
 
-func getPastMidnight(r *codec.Reader, p *pastMidnight) {
-	p.returned = uint32(r.Uint())
-	p.asked = uint32(r.Uint())
+func getVisitDates(r *codec.Reader, d *visitDates) {
+	*d = visitDates{Date(r.Int()), Date(r.Int()), Date(r.Int()), Date(r.Int())}
 }
 
-func (u *users) pastMidnightExpired(p *pastMidnight) bool {
-	return max(p.returned, p.asked)+u.retention <= u.hour
+func (u *users) datesExpired(d *visitDates) bool {
+	return int64(d.seen)*24+int64(u.retention) <= int64(u.hour)
 }
+
+// impliedDates returns the dates of the event times in a user's record.
+func (t *State) impliedDates(record *user) visitDates {
+	return visitDates{
+		// The hour of the first visit can span midnight, and most chats last less than an hour.
+		first:    t.dateOf(min(60*record.first.hour()+59, record.last)),
+		seen:     t.dateOf(record.last),
+		returned: t.dateOfHour(record.returned.hour()),
+		asked:    t.dateOfHour(record.asked.hour()),
+	}
+}
+
+// datesOf returns the dates of the visits that were reported for a user's record.
+func (t *State) datesOf(id table.Key, record *user) visitDates {
+	d := t.impliedDates(record)
+	if later, ok := t.users.dates.Get(id); ok {
+		return visitDates{max(d.first, later.first), max(d.seen, later.seen), max(d.returned, later.returned), max(d.asked, later.asked)}
+	}
+	return d
+}
+
+// today returns the date of stream time.
+func (t *State) today() Date { return t.dateOf(minuteOf(t.clock)) }
 
 // zoneOffset caches the offset of the time zone for a range of Unix seconds, because a lookup can cost as much as the
 // rest of applying an event. The cache is not saved in checkpoints.
@@ -86,64 +112,56 @@ func lookUpOffset(t time.Time) zoneOffset {
 	return offset
 }
 
-// reportVisits adds the visits that a sighting implies to f.
-func (t *State) reportVisits(f *Fact, id table.Key, s *sighting, asks bool) {
-	if !s.fresh && s.minute <= s.before.last && !asks {
+// reportVisits adds the visits that a sighting on the given date implies to f.
+func (t *State) reportVisits(f *Fact, id table.Key, s *sighting, date Date, asks bool) {
+	if !s.fresh && !s.returns && !asks && t.dateOf(s.before.last) >= date {
 		return
 	}
-	today := t.dateOf(s.minute)
-	add := func(v Visit) {
-		if v.Previous < today {
-			v.Date = today
+	dates := noVisits
+	if !s.fresh {
+		dates = t.datesOf(id, &s.before)
+	}
+	add := func(v Visit, latest *Date) {
+		if *latest < date {
+			v.Date = date
+			v.Previous = *latest
 			v.Users = 1
 			f.Visits = append(f.Visits, v)
+			*latest = date
 		}
 	}
-	lastSeen := Never
 	if s.fresh {
-		add(Visit{Cohort: CohortNew, Previous: Never})
-	} else {
-		lastSeen = t.dateOf(s.before.last)
+		add(Visit{Cohort: CohortNew}, &dates.first)
 	}
-	add(Visit{Cohort: CohortActive, Device: f.Device, Browser: f.Browser, Previous: lastSeen})
-	if !s.returns && !asks {
-		return
-	}
-	late, _ := t.users.pastMidnight.Get(id)
+	add(Visit{Cohort: CohortActive, Device: f.Device, Browser: f.Browser}, &dates.seen)
 	if s.returns {
-		add(Visit{Cohort: CohortReturning, Previous: t.dateOfHour(s.before.returned.hour(), late.returned)})
+		add(Visit{Cohort: CohortReturning}, &dates.returned)
 	}
 	if asks {
-		add(Visit{Cohort: CohortRequestedHandover, Previous: t.dateOfHour(s.before.asked.hour(), late.asked)})
+		add(Visit{Cohort: CohortRequestedHandover}, &dates.asked)
 	}
-	if hour := s.minute / 60; t.dateOf(60*hour) != today {
-		stored, _ := t.users.pastMidnight.Put(id)
-		if s.returns {
-			stored.returned = hour
-		}
-		if asks {
-			stored.asked = max(stored.asked, hour)
-		}
+	record, _ := t.users.known.Get(id)
+	if dates == t.impliedDates(&record) {
+		t.users.dates.Delete(id)
+		return
 	}
+	stored, _ := t.users.dates.Put(id)
+	*stored = dates
 }
 
-// dateOfHour returns the date of an hour in a user record, given the matching field of pastMidnight.
-func (t *State) dateOfHour(hour, pastMidnight uint32) Date {
-	switch hour {
-	case 0:
+// dateOfHour returns the date on which an hour in a user record begins.
+func (t *State) dateOfHour(hour uint32) Date {
+	if hour == 0 {
 		return Never
-	case pastMidnight:
-		return t.dateOf(60*hour + 59)
-	default:
-		return t.dateOf(60 * hour)
 	}
+	return t.dateOf(60 * hour)
 }
 
 // reportRenamedUser adds the visits that move a user to the device and browser that have become known.
-func (t *State) reportRenamedUser(f *Fact, lastSeen uint32, from, to client) {
+func (t *State) reportRenamedUser(f *Fact, lastSeen Date, from, to client) {
 	add := func(c client, users int) {
 		v := Visit{Cohort: CohortActive, Device: labelText(t.devices, c.device), Browser: labelText(t.browsers, c.browser), Users: users}
-		t.correctVisit(f, v, t.dateOf(lastSeen))
+		t.correctVisit(f, v, lastSeen)
 	}
 	add(from, -1)
 	add(to, 1)
@@ -154,7 +172,7 @@ func (t *State) correctVisit(f *Fact, v Visit, visited Date) {
 	if visited == Never {
 		return
 	}
-	v.Date = max(visited, t.dateOf(minuteOf(min(f.At, t.clock))))
+	v.Date = max(visited, t.today())
 	v.Previous = Never
 	f.Visits = append(f.Visits, v)
 	if visited < v.Date { // The two visits cancel each other out in a run of days that starts after the earlier visit.

@@ -7,6 +7,9 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/codec"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
 func TestDateIsTheLocalCalendarDate(t *testing.T) {
@@ -73,6 +76,36 @@ func TestVisitsInAnHourThatSpansMidnightGetTheRightDate(t *testing.T) {
 	checkScripts(t, cfg, visitsOf(CohortRequestedHandover), map[string]scriptCase{
 		"only the return is after midnight": {"9h handover 45m ask 2h handover", ">2, 2>3"},
 	})
+}
+
+func TestEventThatArrivesAfterMidnightCountsItsUserOnTheDayOfItsChat(t *testing.T) {
+	const afterMidnight = "15h5m "
+	checkScripts(t, Defaults(), visitsOf(CohortActive), map[string]scriptCase{
+		"new user":             {afterMidnight + "ask~10m 1m ask~8m 1m ask 24h ask", ">3, 3>4"},
+		"known user":           {"ask " + afterMidnight + "ask~10m 1m ask", ">2, 2>3"},
+		"device becomes known": {afterMidnight + "ask~10m 1m ask-on-phone~10m 1m ask-on-phone", ">3, >3 (-1), >3 safari"},
+		"user logs in":         {afterMidnight + "ask-unnamed~10m 1m log-in~10m 1m ask", ">3, >3 (-1), >3"},
+	})
+	checkScripts(t, Defaults(), visitsOf(CohortNew), map[string]scriptCase{
+		"new user logs in": {afterMidnight + "ask-unnamed~10m 1m log-in~10m", ">3, >3 (-1), >3"},
+	})
+	for _, cohort := range []Cohort{CohortReturning, CohortRequestedHandover} {
+		checkScripts(t, Defaults(), visitsOf(cohort), map[string]scriptCase{
+			cohort.String(): {"ask " + afterMidnight + "handover~10m 2h handover 24h handover", ">3, 3>4"},
+		})
+	}
+}
+
+func TestHoursPastMidnightOfVersion6BecomeDates(t *testing.T) {
+	cfg := Defaults()
+	cfg.Location = time.FixedZone("IST", 330*60)
+	w := codec.NewWriter(nil)
+	w.Uint(uint64(hourOf(minuteAt(9*60 + 45)))) // 00:15 on 3 March
+	w.Uint(0)
+	var got visitDates
+	New(cfg, metric.NewPairs(1, 1)).getHoursPastMidnight(codec.NewReader(w.Bytes()), &got)
+	third := DateOf(time.Date(2026, 3, 3, 0, 0, 0, 0, time.UTC))
+	require.Equal(t, visitDates{first: Never, seen: third, returned: third, asked: Never}, got)
 }
 
 func TestVisitsFollowDaylightSavingTime(t *testing.T) {

@@ -268,7 +268,7 @@ func receiverDown(sel selection, s Recent) {
 	exporter := sel.scope.Of(self.Ready).EachOver("last_over_time", s.Lookback.window()).Aggregate("group", sel.perInstallation()...)
 	refused := sel.scope.Of(self.ReceiverRejected).Is(self.ReceiverRejected.Label("reason"), "not_stored")
 	grows := func(counter promql.Selector) promql.Expr {
-		return counter.EachOver("increase", scrapeGapTolerance.window()).Sum(sel.perInstallation()...).Where(">", 0)
+		return counter.Increase(scrapeGapTolerance.window()).Sum(sel.perInstallation()...).Where(">", 0)
 	}
 	sel.addAlert(Alert{
 		Expr: sel.disappearedJobs(received, s).Unless(exporter).

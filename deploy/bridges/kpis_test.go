@@ -46,7 +46,7 @@ var kpiRows = []struct {
 		"All reviewable requests", "Positive feedback", "Negative feedback", "Neutral feedback", "Positive feedback rate", "Chats by feedback",
 	}},
 	{"Responses without feedback", `"reviewable":true`, []string{"No feedback"}},
-	{"CSAT", `bot.csat.submitted"`, []string{"CSAT score", "Total number of votes", "Satisfaction rate"}},
+	{"CSAT", `bot.csat.submitted"`, []string{"CSAT score", "Total number of votes", "Satisfaction rate", "CSAT without a human agent", "CSAT with a human agent"}},
 	{"Survey response rate", `bot.csat.offered"`, []string{"Survey response rate"}},
 	{"Clicks", `bot.element.clicked"`, []string{"Clicks", "Clicks by title, type, target and destination"}},
 	{"Agents and workflows", `bot.agent.triggered"`, []string{

@@ -122,7 +122,8 @@ func TestUsersInSpecialCases(t *testing.T) {
 		"a device that becomes known in the period":    {renamed, "2026-11-09", "2026-11-11", "1 mobile 1"},
 		"a device that becomes known after the period": {renamed, "2026-11-09", "2026-11-10", "1 unknown 1"},
 		"a device that becomes known on the first day": {renamed, "2026-11-11", "2026-11-11", "1 mobile 1"},
-		"an event that is stored on the next day":      {late, "2026-11-10", "2026-11-10", "1 unknown 1"},
+		"an event that is stored on the next day":      {late, "2026-11-10", "2026-11-10", "0"},
+		"the day on which that event is stored":        {late, "2026-11-11", "2026-11-11", "1 unknown 1"},
 		"that event and the next day":                  {late, "2026-11-10", "2026-11-11", "1 unknown 1"},
 		"a period without users":                       {late, "2026-11-08", "2026-11-09", "0"},
 	} {

@@ -211,6 +211,9 @@ func (f *model) closeChat(c *chat, reason string, end *timedEvent) {
 	f.series.add("bot_chats_outcome_total", c.pair.labels(labels{"outcome": c.outcome(end)}), 1)
 	f.countTopic(c, c.outcome(end))
 	f.countSegmentChat(c, c.outcome(end))
+	if c.outcome(end) == "escalated" {
+		f.touchSurvey(c.key).escalated = true
+	}
 	f.series.add("bot_chats_feedback_total", c.pair.labels(labels{"mix": c.mix()}), 1)
 	f.series.observe("bot_chat_duration_seconds", l, secondsBetween(c.first, c.last))
 	f.series.observe("bot_chat_user_messages", l, float64(c.userMessages))

@@ -23,7 +23,10 @@ type csatRating struct {
 	key     ChatKey
 	score   int // 0 if the user has not answered
 	offered bool
-	last    time.Time // stream time when the survey was last offered or answered
+	last    time.Time // stream time when the survey was last offered or answered, or the chat closed as escalated
+
+	escalated bool   // the chat has closed as escalated
+	handler   string // who had the chat at the latest score
 }
 
 // expireRatings forgets messages and CSAT ratings that have not been sent or rated for the duration
@@ -157,7 +160,30 @@ func (f *model) applyCSAT(key ChatKey, ev timedEvent, p pair) {
 	if v.score != score {
 		f.countSegmentVote(key, ev, p, v.score, score)
 	}
+	f.countHandlerVote(v, p, score)
 	v.score = score
+}
+
+// countHandlerVote counts a CSAT rating for the bot or, after a handover, for the human agents.
+func (f *model) countHandlerVote(v *csatRating, p pair, score int) {
+	c := f.find(v.key)
+	handedOver := c != nil && c.isEscalated()
+	if c == nil || !c.started {
+		handedOver = handedOver || v.escalated || f.caseOf(v.key) != nil
+	}
+	handler := "bot"
+	if handedOver || v.handler == "operator" {
+		handler = "operator"
+	}
+	l := p.labels(labels{"handler": handler})
+	change := score - v.score
+	if handler != v.handler {
+		f.series.add("bot_csat_handler_votes_total", l, 1)
+		change = score
+	}
+	f.series.add("bot_csat_handler_points_total", l, float64(max(0, change)))
+	f.series.add("bot_csat_handler_lowered_points_total", l, float64(max(0, -change)))
+	v.handler = handler
 }
 
 // offerSurvey counts the survey of the most recently started chat with the given key, unless it is a reminder.

@@ -1415,8 +1415,8 @@ spec:
             group by (cluster, namespace, job) (last_over_time(bot_exporter_receive_events_total[1d] offset 10m))
             unless count_over_time(group by (cluster, namespace, job) (bot_exporter_receive_events_total)[10m:1m]) > 3
             unless group by (cluster, namespace, job) (last_over_time(bot_exporter_ready[1d]))
-            or sum by (cluster, namespace, job) (increase(bot_exporter_receive_refused_total{reason="not_stored"}[5m])) > 0
-            unless sum by (cluster, namespace, job) (increase(bot_exporter_receive_events_total[5m])) > 0
+            or sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_exporter_receive_refused_total{reason="not_stored"}[5m]))) > 0
+            unless sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_exporter_receive_events_total[5m]))) > 0
           for: 5m
           labels:
             module: exporter
@@ -1920,17 +1920,25 @@ spec:
           expr: min_over_time(bot_csat_changes_total[10m]) unless bot_csat_changes_total offset 10m
         - record: instance:bot_csat_offered_total:new
           expr: min_over_time(bot_csat_offered_total[10m]) unless bot_csat_offered_total offset 10m
+        - record: instance:bot_csat_handler_votes_total:new
+          expr: min_over_time(bot_csat_handler_votes_total[10m]) unless bot_csat_handler_votes_total offset 10m
+        - record: instance:bot_csat_handler_points_total:new
+          expr: min_over_time(bot_csat_handler_points_total[10m]) unless bot_csat_handler_points_total offset 10m
+        - record: instance:bot_csat_handler_lowered_points_total:new
+          expr: |-
+            min_over_time(bot_csat_handler_lowered_points_total[10m])
+            unless bot_csat_handler_lowered_points_total offset 10m
         - record: instance:bot_traffic_messages_total:new
           expr: min_over_time(bot_traffic_messages_total[10m]) unless bot_traffic_messages_total offset 10m
+    - name: bot-totals.rules.slow.4
+      interval: 2m
+      rules:
         - record: instance:bot_clicks_total:new
           expr: min_over_time(bot_clicks_total[10m]) unless bot_clicks_total offset 10m
         - record: instance:bot_agent_views_total:new
           expr: min_over_time(bot_agent_views_total[10m]) unless bot_agent_views_total offset 10m
         - record: instance:bot_agent_outcomes_total:new
           expr: min_over_time(bot_agent_outcomes_total[10m]) unless bot_agent_outcomes_total offset 10m
-    - name: bot-totals.rules.slow.4
-      interval: 2m
-      rules:
         - record: instance:bot_agent_feedback_total:new
           expr: min_over_time(bot_agent_feedback_total[10m]) unless bot_agent_feedback_total offset 10m
         - record: instance:bot_custom_events_total:new
@@ -1971,15 +1979,15 @@ spec:
           expr: min_over_time(bot_llm_unpriced_calls_total[10m]) unless bot_llm_unpriced_calls_total offset 10m
         - record: instance:bot_tool_calls_total:new
           expr: min_over_time(bot_tool_calls_total[10m]) unless bot_tool_calls_total offset 10m
+    - name: bot-totals.rules.slow.5
+      interval: 2m
+      rules:
         - record: instance:bot_tool_duration_seconds_bucket:new
           expr: min_over_time(bot_tool_duration_seconds_bucket[10m]) unless bot_tool_duration_seconds_bucket offset 10m
         - record: instance:bot_tool_duration_seconds_sum:new
           expr: min_over_time(bot_tool_duration_seconds_sum[10m]) unless bot_tool_duration_seconds_sum offset 10m
         - record: instance:bot_tool_duration_seconds_count:new
           expr: min_over_time(bot_tool_duration_seconds_count[10m]) unless bot_tool_duration_seconds_count offset 10m
-    - name: bot-totals.rules.slow.5
-      interval: 2m
-      rules:
         - record: instance:bot_guardrail_checks_total:new
           expr: min_over_time(bot_guardrail_checks_total[10m]) unless bot_guardrail_checks_total offset 10m
         - record: instance:bot_evaluations_total:new
