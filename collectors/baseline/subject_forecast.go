@@ -76,6 +76,8 @@ func (s *Subject) usual() (_ usual, known bool) {
 	}
 	if s.spec.Staffed && u.opening > 0 {
 		u.tolerance = max(u.opening-u.value, minRateTolerance)
+		// A rate near the limit varies far more than the usual rate. Its full variance would delay a real failure at night.
+		u.variance = max(u.variance, variance(min(u.opening, 0.5))/2)
 		return u, u.opening < 1
 	}
 	return u, true

@@ -24,7 +24,6 @@ var missedStories = []string{
 	"four-weeks-12-45",   // a change becomes usual after three weeks
 	"first-day-12-60",    // the smaller bots need more than four hours
 	"day-apart-milder",   // the smaller bots need more than three days for a rise from 12% to 22%
-	"desk-45-Fri-19",     // the first opening, from 3% to 45%, is near the limit of what an opening explains
 }
 
 // A story is a situation in the life of a baseline, with goals for what fires when.
