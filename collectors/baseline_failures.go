@@ -45,6 +45,9 @@ func (list *untestedHours) since(at int64) untestedHours {
 // observeFailure observes an event that failed, and limits the influence of its chat.
 func (p *profiles) observeFailure(s *subject, f *session.Fact, count uint32) {
 	n, peers := p.sessions.AddFailure(f, s.item, baseline.MaxRepeats, s.retryPause(f.Clock))
+	if n == runawayFailures {
+		p.runaways = append(p.runaways, Runaway{s.learner.Name, UnitChats, 1})
+	}
 	switch {
 	case n > MaxFailuresPerChat && s.LacksSuccesses(f.Clock):
 		s.Observe(f.Clock, count, 1)

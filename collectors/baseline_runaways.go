@@ -11,19 +11,27 @@ import (
 const runawayFailures = 10
 
 // RunawayFailures counts the failures of runaway chats, so that reports can leave them out as the baselines do. It is not exported
-// to Prometheus, and only reports and their history have it. See [Set.Runaway].
-var RunawayFailures = metric.Counter("runaway_failures", "Number of failures that a single chat has repeated.", BaselineKPI)
+// to Prometheus, and only reports and their history have it. See [Set.Runaways].
+var RunawayFailures = metric.Counter("runaway_failures", "Number of chats that kept failing, and of their untested failures.",
+	BaselineKPI, metric.OneOf("unit", UnitFailures, UnitChats))
+
+// The values of the label unit in [RunawayFailures].
+const (
+	UnitFailures = "failures"
+	UnitChats    = "chats"
+)
 
 // Runaway is an increase of [RunawayFailures].
 type Runaway struct {
-	KPI      string // the name of the baseline
-	Failures int64
+	KPI  string // the name of the baseline
+	Unit string
+	N    int64
 }
 
-// Runaway returns the increase that the latest fact has caused. Only the function that was registered with OnFact may call it.
-func (s *Set) Runaway() Runaway { return s.profiles.runaway }
+// Runaways returns the increases that the latest fact has caused. Only the function that was registered with OnFact may call it.
+func (s *Set) Runaways() []Runaway { return s.profiles.runaways }
 
-// StopOtherBaselines is like [Set.StopBaselines], but keeps the baselines that [Set.Runaway] needs.
+// StopOtherBaselines is like [Set.StopBaselines], but keeps the baselines that [Set.Runaways] needs.
 func (s *Set) StopOtherBaselines() {
 	p := s.profiles
 	p.ofChats = nil
@@ -46,8 +54,8 @@ func RunawaysOf(kpi string) (Count, bool) {
 func (p *profiles) noteUntested(s *subject, n uint64) {
 	switch {
 	case n == runawayFailures: // The earlier repeats only now turn out to belong to a runaway chat.
-		p.runaway = Runaway{s.learner.Name, runawayFailures - MaxFailuresPerChat}
+		p.runaways = append(p.runaways, Runaway{s.learner.Name, UnitFailures, runawayFailures - MaxFailuresPerChat})
 	case n > runawayFailures:
-		p.runaway = Runaway{s.learner.Name, 1}
+		p.runaways = append(p.runaways, Runaway{s.learner.Name, UnitFailures, 1})
 	}
 }

@@ -66,9 +66,9 @@ const (
 
 // countDependent counts an event that a replay counts differently if it lacks the previous week.
 func (r *metricReader) countDependent(f *session.Fact) {
-	if runaway := r.set.Runaway(); runaway.Failures > 0 {
-		series := []string{collectors.RunawayFailures.Name, pairKey(r.set.PairLabels(f.Pair)), runaway.KPI}
-		r.dependent[strings.Join(series, labelSeparator)] += runaway.Failures
+	for _, runaway := range r.set.Runaways() {
+		series := []string{collectors.RunawayFailures.Name, pairKey(r.set.PairLabels(f.Pair)), runaway.KPI, runaway.Unit}
+		r.dependent[strings.Join(series, labelSeparator)] += runaway.N
 	}
 	isRating := f.Kind == event.FeedbackGiven || f.Kind == event.CSATSubmitted || f.Kind == event.CSATOffered
 	isFirst := f.FirstRating || f.FirstCSAT || f.FirstSurvey

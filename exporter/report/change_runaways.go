@@ -7,29 +7,40 @@ import (
 )
 
 // runawayNote explains why the findings can differ from the figures and charts.
-const runawayNote = "Failures that a single chat repeated many times are left out."
+const runawayNote = "The findings leave out the failures that a single chat repeated many times."
 
-func runawayName(kpi string) string { return kpi + ", runaway failures" }
+func runawayName(kpi, unit string) string { return kpi + ", runaway " + unit }
 
-// runawayKPIs returns a count of the runaway failures for each KPI that can have them.
+// runawayKPIs returns counts of the runaway chats and their failures for each KPI that can have them.
 func runawayKPIs(kpis []collectors.KPI) (list []collectors.KPI) {
 	for i := range kpis {
-		if count, ok := collectors.RunawaysOf(kpis[i].Name); ok && hasSampleSize(&kpis[i]) {
-			list = append(list, collectors.Number(runawayName(kpis[i].Name), "", count))
+		count, ok := collectors.RunawaysOf(kpis[i].Name)
+		if !ok || !hasSampleSize(&kpis[i]) {
+			continue
+		}
+		for _, unit := range []string{collectors.UnitFailures, collectors.UnitChats} {
+			list = append(list, collectors.Number(runawayName(kpis[i].Name, unit), "", count.Is("unit", unit)))
 		}
 	}
 	return list
 }
 
-// leaveOutRunaways removes the failures of runaway chats from a series, so that such a chat neither is a finding nor hides one.
-func (r *Report) leaveOutRunaways(s *kpiSeries) {
-	name := runawayName(s.kpi.Name)
+// runawayRow returns a series' count of runaway chats or of their failures, or nil.
+func (r *Report) runawayRow(s *kpiSeries, unit string) *Row {
+	name := runawayName(s.kpi.Name, unit)
 	i := slices.IndexFunc(r.perBot, func(k kpiByBot) bool { return k.Name == name })
 	if i < 0 {
-		return
+		return nil
 	}
-	row := indexSamples(r.perBot[i].rows)[sampleID{bot: s.bot()}]
-	if row == nil {
+	return indexSamples(r.perBot[i].rows)[sampleID{bot: s.bot()}]
+}
+
+// leaveOutRunaways removes the failures of a runaway chat from a series, so that the chat neither is a finding nor hides one. It keeps
+// the failures if the period has several such chats, because the fault then keeps affecting users.
+func (r *Report) leaveOutRunaways(s *kpiSeries) {
+	row := r.runawayRow(s, collectors.UnitFailures)
+	chats := r.runawayRow(s, collectors.UnitChats)
+	if row == nil || chats != nil && chats.Value > 1 {
 		return
 	}
 	s.leaveOut(&s.now, row.Value)

@@ -25,9 +25,11 @@ func TestRunawayChatIsNoFindingButOutagesAre(t *testing.T) {
 		chats   int   // on each day
 		onDay   calls // of the other chats on the last day
 		runaway int   // the failures of a further chat on that day
+		days    int   // on how many earlier days such a chat occurs too
 		want    []string
 	}{
 		"one runaway chat":               {chats: 24, onDay: calls{good: 5}, runaway: 300},
+		"a runaway chat on each day":     {chats: 6, onDay: calls{good: 5}, runaway: 12, days: 6, want: all},
 		"all chats fail":                 {chats: 24, onDay: calls{failed: 5}, want: all},
 		"all chats fail in a loop":       {chats: 24, onDay: calls{failed: 60}, want: all},
 		"all chats succeed after a loop": {chats: 24, onDay: calls{good: 5, failed: 15}, want: all},
@@ -51,7 +53,7 @@ func TestRunawayChatIsNoFindingButOutagesAre(t *testing.T) {
 				default:
 					add(at, calls{good: 5})
 				}
-				if at.Day() == 15 && at.Hour() == 12 && c.runaway > 0 {
+				if at.Day() >= 15-c.days && at.Day() <= 15 && at.Hour() == 12 && c.runaway > 0 {
 					add(at.Add(10*time.Minute), calls{failed: c.runaway})
 				}
 			}
