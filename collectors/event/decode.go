@@ -30,8 +30,8 @@ type Decoder struct {
 	raw     rawMessage
 	slow    slowParser
 
-	rejectedBot string // the bot of the last message, if it was rejected
-	reportedBot uint32 // the BotHash in the last message, if it was a dead letter
+	rejectedBot  string   // the bot of the last message, if it was rejected
+	reportedBots []uint32 // the BotHash values in the last message, if it was a dead letter
 }
 
 // NewDecoder returns a Decoder. Every value of c is valid.
@@ -59,7 +59,7 @@ func NewDecoder(c Config) *Decoder {
 func (d *Decoder) Decode(header map[string][]string, payload []byte, e *Event) error {
 	*e = Event{}
 	d.rejectedBot = ""
-	d.reportedBot = 0
+	d.reportedBots = nil
 	// Returning d.decode(...) directly would wrap a nil *Reject in a non-nil error.
 	if r := d.decode(header, payload, e); r != nil {
 		return r
@@ -107,20 +107,20 @@ func (d *Decoder) decode(header map[string][]string, payload []byte, e *Event) *
 		d.rejectedBot = bot.s
 	}
 	if r.Reason == UnknownType && d.raw.get(fType).s == DeadLetter {
-		if reported, bot := parseDeadLetter(payload); reported != nil {
-			d.reportedBot = bot
+		if reported, bots := parseDeadLetter(payload); reported != nil {
+			d.reportedBots = bots
 			return reported
 		}
 	}
 	return r
 }
 
-// RejectedBot returns the BotHash of the last message if it was rejected and names a bot. Otherwise, it returns 0.
-func (d *Decoder) RejectedBot() uint32 {
+// RejectedBots returns the BotHash of each bot that the last message names, if that message was rejected.
+func (d *Decoder) RejectedBots() []uint32 {
 	if d.rejectedBot == "" {
-		return d.reportedBot
+		return d.reportedBots
 	}
-	return BotHash(Normalize(d.rejectedBot))
+	return []uint32{BotHash(Normalize(d.rejectedBot))}
 }
 
 // parse parses payload into d.raw and reports whether it is well-formed JSON. It tries the fast

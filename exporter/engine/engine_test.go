@@ -318,7 +318,7 @@ func TestRejectLogReportsSuppressedLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, log := rejectHistory{}, &strings.Builder{}
 		for i := range uint64(7) {
-			r.add(&stream.Message{}, event.Reject{ReceiverRejected: i}, 0, slog.New(slog.NewTextHandler(log, nil)))
+			r.add(&stream.Message{}, event.Reject{ReceiverRejected: i}, nil, slog.New(slog.NewTextHandler(log, nil)))
 			time.Sleep(rejectLogInterval / 3)
 		}
 		require.Regexp(t, `^.*not_logged=0\n.*not_logged=2\n.*not_logged=2\n$`, log)

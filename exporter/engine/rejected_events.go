@@ -21,8 +21,8 @@ type Rejected struct {
 	Kind     string    `json:"kind,omitempty"` // the event kind that the type attribute names
 	// ReceiverRejected is the number of events that an HTTP receiver rejected. It is set only if
 	// the message is a receiver's report of those rejections.
-	ReceiverRejected uint64 `json:"refused,omitempty"`
-	Bot              uint32 `json:"-"` // see event.Decoder.RejectedBot
+	ReceiverRejected uint64   `json:"refused,omitempty"`
+	Bots             []uint32 `json:"-"` // see event.Decoder.RejectedBots
 }
 
 const (
@@ -43,11 +43,11 @@ type rejectLog struct {
 	suppressed uint64 // rejections that have not been logged since the last log line
 }
 
-func (r *rejectHistory) add(m *stream.Message, reject event.Reject, bot uint32, log *slog.Logger) {
+func (r *rejectHistory) add(m *stream.Message, reject event.Reject, bots []uint32, log *slog.Logger) {
 	name, seq := m.Origin()
 	entry := Rejected{
 		time.Unix(0, m.Time).UTC(), m.Subject, name, seq, reject.Reason.String(), reject.Field, reject.Kind.String(), reject.ReceiverRejected,
-		bot,
+		bots,
 	}
 	// Clear the number of rejected events, because the struct is used as a map key below. Its other
 	// fields have few possible values, so the map stays small.

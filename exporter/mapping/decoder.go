@@ -11,7 +11,7 @@ import (
 type Result struct {
 	Reject   *event.Reject    // nil for a valid event
 	Misnamed []event.Misnamed // well-known wrong field names in the event
-	Bot      uint32           // see event.Decoder.RejectedBot
+	Bots     []uint32         // see event.Decoder.RejectedBots
 	Event    event.Event      // last, so that the small fields share a cache line
 }
 
@@ -101,7 +101,7 @@ func (d *Decoder) decodeEvent(header map[string][]string, payload []byte) {
 	if err := d.events.Decode(header, payload, &result.Event); err != nil {
 		result.Reject = err.(*event.Reject) //nolint:errorlint,errcheck // Decode only returns *event.Reject
 	}
-	result.Bot = d.events.RejectedBot()
+	result.Bots = d.events.RejectedBots()
 	kind := result.Event.Kind
 	if result.Reject != nil {
 		kind = result.Reject.Kind
@@ -114,7 +114,7 @@ func (d *Decoder) add() *Result {
 	d.results = slices.Grow(d.results, 1)[:len(d.results)+1]
 	result := &d.results[len(d.results)-1]
 	result.Reject = nil
-	result.Bot = 0
+	result.Bots = nil
 	clear(result.Misnamed) // the keys refer to an earlier payload
 	result.Misnamed = result.Misnamed[:0]
 	return result

@@ -36,7 +36,7 @@ func TestRejectedEventsBecomeAggregatedDeadLetters(t *testing.T) {
 	require.Equal(t, want, r.Rejections())
 	require.Less(t, len(r.Stored()), times)
 	require.NotContains(t, r.Payloads(), "secret")
-	require.Contains(t, r.Payloads(), fmt.Sprintf(`"bot_hash":%d`, event.BotHash("secret")))
+	require.Contains(t, r.Payloads(), fmt.Sprintf(`"bot_hashes":[%d]`, event.BotHash("secret")))
 }
 
 // An event that reuses the ID of a different event is reported, but a retry of the same event is
@@ -59,4 +59,14 @@ func TestRetryableRejectionLeavesNoDeadLetter(t *testing.T) {
 	s.deadLetter(rejection{status: http.StatusServiceUnavailable, reason: event.Malformed.String()})
 	s.publisher.FlushDeadLetters(t.Context())
 	require.Equal(t, map[string]uint64{" malformed": 1}, r.Rejections())
+}
+
+func TestDeadLetterHasTheHashOfEachRejectedBot(t *testing.T) {
+	r := newReceiver(t, Config{})
+	const invalid = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user","data":{"bot":%q,"channel":"web","chat":7}}`
+	for _, bot := range []string{"shop", "bank", "shop"} {
+		require.Equal(t, http.StatusBadRequest, r.post("/", fmt.Sprintf(invalid, bot)).Code)
+	}
+	r.Handler.(*Receiver).server.publisher.FlushDeadLetters(t.Context())
+	require.Contains(t, r.Payloads(), fmt.Sprintf(`"bot_hashes":[%d,%d]`, event.BotHash("shop"), event.BotHash("bank")))
 }

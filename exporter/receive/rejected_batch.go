@@ -62,7 +62,7 @@ func (s *server) rejectEvents(decoder *event.Decoder, header map[string][]string
 		total += count
 		if count > 0 {
 			invalid[why] += count
-			s.publisher.NameBot(why, decoder.RejectedBot())
+			s.publisher.NameBots(why, decoder.RejectedBots())
 		}
 		switch {
 		case len(explanations) == maxExplained:

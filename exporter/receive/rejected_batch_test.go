@@ -23,7 +23,7 @@ func TestRejectedBatchCountsAllItsEvents(t *testing.T) {
 		repeatedKey = strings.Replace(customEvent, "{", `{"specversion":"1.0",`, 1)
 		oversized   = strings.Replace(customEvent, "paid", strings.Repeat("x", event.DefaultMaxSize), 1)
 	)
-	deadLetter, err := (&event.Reject{Reason: event.Malformed, ReceiverRejected: 500}).DeadLetter("/b", "1", 0)
+	deadLetter, err := (&event.Reject{Reason: event.Malformed, ReceiverRejected: 500}).DeadLetter("/b", "1")
 	require.NoError(t, err)
 	valid := func(n int) string { return strings.Join(slices.Repeat([]string{customEvent}, n), ",") }
 	array := func(events ...string) string { return "[" + strings.Join(events, ",") + "]" }

@@ -6,7 +6,7 @@ const (
 	maxWarningsSize = 4 << 20
 )
 
-// Warnings returns what SaveWarnings has stored, or nil.
+// Warnings returns the text from the last call of SaveWarnings, or nil.
 func (s *Store) Warnings() []byte {
 	text, _ := s.readFile(warningsName, maxWarningsSize)
 	return text

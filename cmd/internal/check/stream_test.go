@@ -47,7 +47,7 @@ func TestOutputForAStream(t *testing.T) {
 	publish(header, "")
 	show("traces with a summary", "", noPanels)
 
-	deadLetter, err := (&event.Reject{Reason: event.Malformed, ReceiverRejected: 7}).DeadLetter("/receive", "1", 0)
+	deadLetter, err := (&event.Reject{Reason: event.Malformed, ReceiverRejected: 7}).DeadLetter("/receive", "1")
 	require.NoError(t, err)
 	publish(nil, eventLine(1, "message.user", `,"user":"u"`))
 	publish(nil, string(deadLetter))

@@ -17,7 +17,7 @@ import (
 const eventPrefix = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.`
 
 func deadLetter(r event.Reject) string {
-	text, err := r.DeadLetter("/receive", "1", 0)
+	text, err := r.DeadLetter("/receive", "1")
 	if err != nil {
 		panic(err)
 	}

@@ -87,7 +87,8 @@ func newBotTable(families []metric.Family, problemsOf func(bot string) []string,
 
 // problemsOf returns short descriptions of the warnings and the recent rejections of a bot.
 func (d *statusPageData) problemsOf(bot string) []string {
-	isOfBot := func(r engine.Rejected) bool { return r.Bot == event.BotHash(bot) && isRecent(&r, d.Status.Clock) }
+	hash := event.BotHash(bot)
+	isOfBot := func(r engine.Rejected) bool { return slices.Contains(r.Bots, hash) && isRecent(&r, d.Status.Clock) }
 	if slices.ContainsFunc(d.Rejects, isOfBot) {
 		return append([]string{"Rejected events"}, d.Mistakes.ByBot[bot]...)
 	}

@@ -37,7 +37,7 @@ func TestStatusPageShowsLikelyMistakesWithoutPersonalData(t *testing.T) {
 		send("/b", "message.user", "loadtest", fmt.Sprintf(`"chat":"c-%d","user":"guest","env":"TEST"`, i))
 	}
 	letter, err := (&event.Reject{Reason: event.MissingField, Kind: event.MessageUser, Field: "data.user", ReceiverRejected: 2}).
-		DeadLetter("/receive", "1", 0)
+		DeadLetter("/receive", "1")
 	require.NoError(t, err)
 	add(letter)
 
@@ -71,12 +71,13 @@ func TestRowOfABotNamesItsRejectedEvents(t *testing.T) {
 		add(fmt.Appendf(nil, `{"specversion":"1.0","id":"%d","source":"/b","type":"bot.%s","data":{"bot":%q,"channel":"web","chat":%q,"user":"u"}}`,
 			len(list), kind, bot, chat))
 	}
-	for _, bot := range []string{"healthy", "no-chat", "wrong-type", "over-http"} {
+	for _, bot := range []string{"healthy", "no-chat", "wrong-type", "over-http", "same-batch"} {
 		send("message.user", bot, "c-1")
 	}
 	send("message.user", "no-chat", "")
 	send("mesage.user", "wrong-type", "c-1")
-	letter, err := (&event.Reject{Reason: event.UnknownType, ReceiverRejected: 1}).DeadLetter("/receive", "1", event.BotHash("over-http"))
+	letter, err := (&event.Reject{Reason: event.UnknownType, ReceiverRejected: 1}).
+		DeadLetter("/receive", "1", event.BotHash("over-http"), event.BotHash("same-batch"))
 	require.NoError(t, err)
 	add(letter)
 
@@ -86,5 +87,5 @@ func TestRowOfABotNamesItsRejectedEvents(t *testing.T) {
 			marked = append(marked, regexp.MustCompile(`bot=([a-z-]+)`).FindStringSubmatch(row)[1])
 		}
 	}
-	require.ElementsMatch(t, []string{"no-chat", "wrong-type", "over-http"}, marked)
+	require.ElementsMatch(t, []string{"no-chat", "wrong-type", "over-http", "same-batch"}, marked)
 }

@@ -68,7 +68,7 @@ func TestStatusPageAndKPIsMatchGoldenFile(t *testing.T) {
 		add(time.Hour+time.Second, event.Event{Kind: event.ToolCalled, Tool: "search"})
 		late := event.New(event.MessageUser, "/bank", "1", time.Now().Add(-71*time.Hour))
 		late.Bot, late.Channel, late.Chat, late.User = "bank", "voice", "c-3", "u-3"
-		letter, err := (&event.Reject{Reason: event.InvalidValue, Kind: event.CSATSubmitted, Field: "data.score", ReceiverRejected: 7}).DeadLetter("/receive", "1", 0)
+		letter, err := (&event.Reject{Reason: event.InvalidValue, Kind: event.CSATSubmitted, Field: "data.score", ReceiverRejected: 7}).DeadLetter("/receive", "1")
 		require.NoError(t, err)
 		for _, data := range [][]byte{late.AppendJSON(nil, ""), letter, []byte("{")} {
 			n++
@@ -141,7 +141,7 @@ func TestRejectedRequestsOmitZeroCounts(t *testing.T) {
 }
 
 func TestStatusPageShowsClockSkewAndReceiverRejections(t *testing.T) {
-	letter, err := (&event.Reject{Reason: event.InvalidValue, Kind: event.MessageUser, Field: "data.chat", ReceiverRejected: 7}).DeadLetter("/receive", "1", 0)
+	letter, err := (&event.Reject{Reason: event.InvalidValue, Kind: event.MessageUser, Field: "data.chat", ReceiverRejected: 7}).DeadLetter("/receive", "1")
 	require.NoError(t, err)
 	now := time.Now()
 	list := []stream.Message{{Data: letter}}

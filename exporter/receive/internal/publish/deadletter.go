@@ -21,8 +21,8 @@ import (
 // combination of reason, field and event type.
 type deadLetterQueue struct {
 	mu      sync.Mutex
-	pending map[event.Reject]uint64 // rejections that have not been sent yet
-	bots    map[event.Reject]uint32 // the event.BotHash of the latest pending rejection
+	pending map[event.Reject]uint64   // rejections that have not been sent yet
+	bots    map[event.Reject][]uint32 // the bots of the pending rejections
 
 	// Only the goroutine that calls FlushDeadLetters uses the following fields.
 	source  string
@@ -40,24 +40,29 @@ const (
 // reason.
 func (p *Publisher) Reject(why event.Reject, count uint64) { p.deadLetters.add(why, count) }
 
-// NameBot adds an [event.BotHash] to the next dead letter for a reason, so that the status page can mark that bot.
-func (p *Publisher) NameBot(why event.Reject, bot uint32) {
+// NameBots adds values of [event.BotHash] to the next dead letter for a reason, so that the status page can mark those bots.
+func (p *Publisher) NameBots(why event.Reject, bots []uint32) {
+	const maxBots = 50
 	q := &p.deadLetters
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.bots == nil {
-		q.bots = map[event.Reject]uint32{}
+		q.bots = map[event.Reject][]uint32{}
 	}
-	q.bots[why] = bot
+	for _, bot := range bots {
+		if len(q.bots[why]) < maxBots && !slices.Contains(q.bots[why], bot) {
+			q.bots[why] = append(q.bots[why], bot)
+		}
+	}
 }
 
-// takeBot returns and forgets the hash that NameBot has set.
-func (q *deadLetterQueue) takeBot(why event.Reject) uint32 {
+// takeBots returns and forgets the hashes that NameBots has added.
+func (q *deadLetterQueue) takeBots(why event.Reject) []uint32 {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	bot := q.bots[why]
+	bots := q.bots[why]
 	delete(q.bots, why)
-	return bot
+	return bots
 }
 
 func (q *deadLetterQueue) add(why event.Reject, count uint64) {
@@ -124,9 +129,9 @@ func (p *Publisher) FlushDeadLetters(ctx context.Context) {
 }
 
 func (p *Publisher) publishDeadLetter(ctx context.Context, why event.Reject, count uint64, id string) error {
-	bot := p.deadLetters.takeBot(why)
+	bots := p.deadLetters.takeBots(why)
 	why.ReceiverRejected = count
-	payload, err := why.DeadLetter(p.deadLetters.source, id, bot)
+	payload, err := why.DeadLetter(p.deadLetters.source, id, bots...)
 	if err != nil {
 		return err
 	}
