@@ -2,6 +2,7 @@ package chats
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -51,7 +52,11 @@ func (r *Rows) passes(c *Record, f Filter) bool {
 // hasAll reports whether each wanted attribute is among the given IDs, or is the segment or a source of the chat.
 func (r *Rows) hasAll(c *Record, ids []uint32, wanted []string) bool {
 	for _, text := range wanted {
-		matches := func(v DimensionValue) bool { return console.Printable(v.String()) == text }
+		unquoted := strings.ReplaceAll(text, `"`, "") // The pages print a cause with quotes.
+		matches := func(v DimensionValue) bool {
+			attribute := console.Printable(v.String())
+			return attribute == text || attribute == unquoted
+		}
 		ofChat := []DimensionValue{r.Values[c.SegmentOfEvents], {Source, c.Source, ""}, {Source, c.ReplySource, ""}}
 		if !slices.ContainsFunc(ofChat, matches) && !slices.ContainsFunc(ids, func(id uint32) bool { return matches(r.Values[id]) }) {
 			return false

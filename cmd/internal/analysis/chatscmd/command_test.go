@@ -72,6 +72,7 @@ func TestChatsSelectsByAttributeAndByTheTimeOfAFailure(t *testing.T) {
 	require.ElementsMatch(t, []string{"answered"}, ids("--with=topic a, b"))
 	require.ElementsMatch(t, []string{"overnight", "other"}, ids("--failed=fallback"))
 	require.ElementsMatch(t, []string{"overnight"}, ids("--failed=fallback", "--with=topic a, b"))
+	require.ElementsMatch(t, []string{"answered"}, ids(`--with=topic "a, b"`), "as the pages print a cause")
 	require.Empty(t, ids("--with=topic a", "--with=topic a, b"))
 
 	_, _, err := commandtest.RunScript(t, &s, Command, "--with=topic=a")
