@@ -50,8 +50,8 @@ func isAgeGauge(d *metric.Def) bool {
 // dependsOnStoredTime reports whether a metric depends on when messages were stored, rather than on
 // their event times.
 func dependsOnStoredTime(d *metric.Def) bool {
-	// The recent waits are selected by their age. TestDelete removes their module, so they are matched by name.
-	isByAge := isAgeGauge(d) || strings.HasSuffix(d.Name, "_recent")
+	// The recent and overdue waits are selected by their age. TestDelete removes their module, so they are matched by name.
+	isByAge := isAgeGauge(d) || strings.HasSuffix(d.Name, "_recent") || strings.HasSuffix(d.Name, "_overdue")
 	return isByAge || d == UserMessages || d == EventDelay || d == ClockDoubted || d == LLMMonthCost || slices.Contains(alertGauges, d)
 }
 

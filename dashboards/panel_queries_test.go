@@ -190,7 +190,7 @@ func TestMatchersNormalizesOrRejectsSelectors(t *testing.T) {
 // notShown lists the metrics that no panel shows, keyed by the reason. They are still available at
 // /metrics.
 var notShown = map[string]string{
-	"another metric is more useful":      "bot_feedback_total bot_feedback_changes_total bot_csat_changes_total bot_chats_ended_total bot_handover_oldest_wait_seconds",
+	"another metric is more useful":      "bot_feedback_total bot_feedback_changes_total bot_csat_changes_total bot_chats_ended_total bot_handover_waiting bot_handover_oldest_wait_seconds",
 	"an alert covers it":                 self.StalledUntil.Name,
 	"the hourly message count covers it": collectors.LastEvent.Name,
 	"the lag covers it":                  "bot_exporter_applied_sequence bot_exporter_replay_remaining_messages bot_exporter_replay_rate bot_exporter_stream_origin_lag_messages",

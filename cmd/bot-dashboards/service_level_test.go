@@ -25,7 +25,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// helpDesk gets a request every six minutes. While it is open, it accepts four of five requests in time.
+// helpDesk gets a request every six minutes. While it is open, it accepts four of five requests in time. A request
+// comes 40 seconds before each full hour, so its wait crosses the ends of the periods.
 type helpDesk struct {
 	isClosed       func(moment) bool
 	answersBacklog bool // otherwise, the requests of the closed hours stay missed
@@ -36,7 +37,7 @@ type deskRequest struct{ asked, accepted moment }
 
 func (d helpDesk) requests(until moment) (list []deskRequest) {
 	waits := []time.Duration{30 * time.Second, 9 * time.Minute, time.Minute, 4 * time.Minute, 2 * time.Minute}
-	for asked := moment(time.Minute); asked < until; asked += moment(6 * time.Minute) {
+	for asked := moment(5*time.Minute + 20*time.Second); asked < until; asked += moment(6 * time.Minute) {
 		r := deskRequest{asked: asked}
 		switch {
 		case !d.isClosed(asked):
@@ -52,7 +53,7 @@ func (d helpDesk) requests(until moment) (list []deskRequest) {
 	return list
 }
 
-// trueServiceLevel counts the requests of a period. It returns NaN if no request has ever been accepted.
+// trueServiceLevel counts the requests that were accepted in time, or became too late, in a period. It returns NaN if no request has ever been accepted.
 func (d helpDesk) trueServiceLevel(from, until moment) float64 {
 	requests := d.requests(until)
 	if !slices.ContainsFunc(requests, func(r deskRequest) bool { return r.accepted != 0 }) {
@@ -60,11 +61,16 @@ func (d helpDesk) trueServiceLevel(from, until moment) float64 {
 	}
 	var inTime, all float64
 	for _, r := range requests {
-		if r.asked < from {
+		decided := r.asked + moment(5*time.Minute)
+		isInTime := r.accepted != 0 && r.accepted <= decided
+		if isInTime {
+			decided = r.accepted
+		}
+		if decided < from || decided >= until {
 			continue
 		}
 		all++
-		if r.accepted != 0 && r.accepted-r.asked <= moment(5*time.Minute) {
+		if isInTime {
 			inTime++
 		}
 	}
@@ -182,7 +188,8 @@ func TestServiceLevelMatchesTheCountedRequests(t *testing.T) {
 					return queriedValue(t, scrapes, grafanatest.SelectValues(view, p.Queries()[0].Expr, nil), now)
 				}
 				assert.InDelta(t, want, shown(tile)/100, 0.01, "tile on %s", at)
-				assert.InDelta(t, c.trueServiceLevel(now-moment(chartWindow), now), shown(chart), 0.03, "chart on %s", at)
+				firstSample := now - moment(chartWindow-5*time.Minute) // The chart reads a sample every five minutes.
+				assert.InDelta(t, c.trueServiceLevel(firstSample, now), shown(chart), 0.03, "chart on %s", at)
 
 				query, err := promql.Scope{HideUnknown: true}.Report(collectors.ServiceLevel, view.Range, "")
 				require.NoError(t, err)

@@ -221,7 +221,7 @@ var kpiRules = map[string]func(*referencePeriod) float64{
 	"Average wait for an operator": func(c *referencePeriod) float64 { return c.mean("bot_handover_wait_seconds") },
 	"Service level": func(c *referencePeriod) float64 {
 		decided := c.increase("bot_handover_wait_seconds_count") + c.increase("bot_handover_unanswered_total")
-		return min(1, c.increase("bot_handover_wait_seconds_bucket", `le="300"`)/(decided+c.increase("bot_handover_waiting")))
+		return min(1, c.increase("bot_handover_wait_seconds_bucket", `le="300"`)/(decided+c.increase("bot_handover_overdue")))
 	},
 	"Unanswered": func(c *referencePeriod) float64 {
 		none := c.increase("bot_handover_unanswered_total")

@@ -3,6 +3,8 @@ package report
 import (
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
@@ -20,4 +22,12 @@ func TestReportShowsCSATWithAndWithoutAHumanAgent(t *testing.T) {
 		requireValues(t, total, map[string]string{"CSAT score": "3.6", "CSAT without a human agent": "4", "CSAT with a human agent": "3"})
 		requireValues(t, byChannel, map[string]string{"CSAT without a human agent|app": "4", "CSAT with a human agent|app": ""})
 	})
+}
+
+func TestCSATIsNotSplitIfTheInputShowsNoHandovers(t *testing.T) {
+	var l chatLog
+	l.onChannel(logStart, "web", "a", surveyVote)
+	page := render(t, l.report(t, func(*Events, *Options) {}).HTML)
+	require.Contains(t, page, "CSAT score")
+	require.NotContains(t, page, "Average CSAT rating of the chats that the bot had handled alone")
 }

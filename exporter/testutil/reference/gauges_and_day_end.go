@@ -68,6 +68,9 @@ func (f *model) exposeChat(c *chat) {
 	}
 	if c.waits {
 		f.series.add("bot_handover_waiting", l, 1)
+		if secondsBetween(c.waitingSince, f.clock) > 300 {
+			f.series.add("bot_handover_overdue", l, 1)
+		}
 		oldest := key("bot_handover_oldest_wait_seconds", l)
 		f.series[oldest] = max(f.series[oldest], secondsBetween(c.waitingSince, f.clock))
 		if waited := secondsBetween(c.waitingSince, f.clock); waited <= 3600 {
