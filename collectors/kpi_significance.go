@@ -22,7 +22,7 @@ const (
 // the number of known users grows from week to week. A score without a direction is testable only
 // for each evaluator, because the average of all evaluators also moves when their mix changes.
 func (k KPI) Testable() bool {
-	if k.NoDirection && len(k.GroupBy) == 0 {
+	if k.IsPart || k.NoDirection && len(k.GroupBy) == 0 {
 		return false
 	}
 	hasFixedScale := k.Unit == UnitRatio || k.Unit == UnitScore

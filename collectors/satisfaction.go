@@ -33,7 +33,7 @@ var (
 	CSATHandlerPoints = metric.Counter("bot_csat_handler_points_total",
 		"Sum of the CSAT ratings before any handover or after a handover, including the points by which users raised them.",
 		metric.EnumLabel[responder]("handler"))
-	CSATHandlerLowered = metric.Counter("bot_csat_handler_lowered_points_total",
+	CSATHandlerReduced = metric.Counter("bot_csat_handler_reduced_points_total",
 		"Number of points by which users lowered their CSAT ratings before any handover or after a handover.",
 		metric.EnumLabel[responder]("handler"))
 )
@@ -90,9 +90,9 @@ var (
 
 // csatOf returns the average of the latest CSAT ratings for the bot alone, or after a handover.
 func csatOf(handler responder, name, description string) KPI {
-	points := All(CSATHandlerPoints).Without(All(CSATHandlerLowered))
+	points := All(CSATHandlerPoints).Without(All(CSATHandlerReduced))
 	return KPI{
-		Name: name, Description: description, Unit: UnitScore,
+		Name: name, Description: description, Unit: UnitScore, IsPart: true,
 		Numerator: points.Is("handler", handler), Denominator: All(CSATHandlerVotes).Is("handler", handler),
 	}.bounded(1, 5).lowIsBad()
 }
@@ -156,7 +156,7 @@ func newSatisfaction(d deps) *Module {
 	offered := metric.NewCounterVec(CSATOffered, d.pairs)
 	handlerVotes := metric.NewCounterVec1[responder](CSATHandlerVotes, d.pairs)
 	handlerPoints := metric.NewCounterVec1[responder](CSATHandlerPoints, d.pairs)
-	handlerLowered := metric.NewCounterVec1[responder](CSATHandlerLowered, d.pairs)
+	handlerReduced := metric.NewCounterVec1[responder](CSATHandlerReduced, d.pairs)
 	countForHandler := func(f *session.Fact) {
 		handler := answeredByBot
 		if f.CSATForAgent {
@@ -167,7 +167,7 @@ func newSatisfaction(d deps) *Module {
 			handlerVotes.Inc(f.Pair, handler)
 			handlerPoints.Add(f.Pair, handler, uint64(f.CSAT))
 		case f.PreviousCSAT > f.CSAT:
-			handlerLowered.Add(f.Pair, handler, uint64(f.PreviousCSAT-f.CSAT))
+			handlerReduced.Add(f.Pair, handler, uint64(f.PreviousCSAT-f.CSAT))
 		case f.PreviousCSAT != 0:
 			handlerPoints.Add(f.Pair, handler, uint64(f.CSAT-f.PreviousCSAT))
 		}
@@ -196,8 +196,8 @@ func newSatisfaction(d deps) *Module {
 	})
 	return &Module{
 		Name: "satisfaction", Title: "User satisfaction",
-		families: []metric.Family{first, changes, votes, points, offered, handlerVotes, handlerPoints, handlerLowered},
-		optional: []metric.Family{handlerVotes, handlerPoints, handlerLowered},
+		families: []metric.Family{first, changes, votes, points, offered, handlerVotes, handlerPoints, handlerReduced},
+		optional: []metric.Family{handlerVotes, handlerPoints, handlerReduced},
 		kinds:    []event.Kind{event.CSATOffered, event.CSATSubmitted},
 		count: func(f *session.Fact) {
 			if f.FirstSurvey {

@@ -57,6 +57,7 @@ var (
 var SegmentBaseline = &Baseline{
 	Spec: baseline.Spec{
 		Name: "segment_outcome", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.25, Spare: 6, Staffed: true, DoubtsBadStart: true,
+		OpensAtAnyRate: true,
 		// A chat with a handover can close four hours after its last message.
 		Causes: []string{LLMErrorBaseline.Name, handoverName, AbandonmentBaseline.Name}, Aftermath: 5 * time.Hour,
 	},

@@ -89,7 +89,7 @@ func TestQueriesAreShort(t *testing.T) {
 		limit += perLateAnswers * strings.Count(value, "bot_handover_late_total")
 		limit += perSenderFilter * strings.Count(value, " on (bot, channel) ")
 		limit += perUntimed * strings.Count(value, "_untimed_total")
-		limit += perLowered * strings.Count(value, collectors.CSATHandlerLowered.Name)
+		limit += perLowered * strings.Count(value, collectors.CSATHandlerReduced.Name)
 		limit += perNonFallbacks * strings.Count(value, collectors.NonFallbacks.Name)
 		limit += perOpenChats * strings.Count(value, "delta(bot_chats_open")
 		assert.LessOrEqual(t, queryLength(value), limit, where)

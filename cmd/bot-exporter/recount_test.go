@@ -281,7 +281,8 @@ func TestRestoredBackupUndoesTheRecountOfAnUpgradeForGood(t *testing.T) {
 	for range 2 {
 		in.start(proctest.Program(t))
 		in.Until("no recount is due", in.isIdle)
-		require.Equal(t, before, in.pastReport())
+		isNewAndUnknown := func(row string) bool { return strings.HasSuffix(row, " a human agent,score,,") } // the release lacks these KPIs
+		require.Equal(t, before, slices.DeleteFunc(in.pastReport(), isNewAndUnknown))
 		in.Stop(syscall.SIGTERM)
 		require.False(t, in.hasRecounted())
 	}

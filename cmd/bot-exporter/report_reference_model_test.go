@@ -151,6 +151,11 @@ func engagedChats(c *referencePeriod) float64 {
 	return c.increase("bot_chats_outcome_total") - c.increase("bot_chats_outcome_total", `outcome="unengaged"`)
 }
 
+func csatOfHandler(c *referencePeriod, handler string) float64 {
+	points := c.increase("bot_csat_handler_points_total", handler) - c.increase("bot_csat_handler_reduced_points_total", handler)
+	return points / c.increase("bot_csat_handler_votes_total", handler)
+}
+
 func csatPoints(c *referencePeriod) (sum, votes float64) {
 	for score := range 6 {
 		n := c.increase("bot_csat_votes", fmt.Sprintf(`score="%d"`, score))
@@ -253,8 +258,10 @@ var kpiRules = map[string]func(*referencePeriod) float64{
 		return c.increase("bot_chats_feedback_total", `mix="`+strings.ReplaceAll(c.item, " ", "_")+`"`)
 	},
 
-	"CSAT score":            func(c *referencePeriod) float64 { sum, votes := csatPoints(c); return sum / votes },
-	"Total number of votes": func(c *referencePeriod) float64 { return c.increase("bot_csat_score_count") },
+	"CSAT score":                 func(c *referencePeriod) float64 { sum, votes := csatPoints(c); return sum / votes },
+	"CSAT without a human agent": func(c *referencePeriod) float64 { return csatOfHandler(c, `handler="bot"`) },
+	"CSAT with a human agent":    func(c *referencePeriod) float64 { return csatOfHandler(c, `handler="operator"`) },
+	"Total number of votes":      func(c *referencePeriod) float64 { return c.increase("bot_csat_score_count") },
 	"Satisfied users": func(c *referencePeriod) float64 {
 		_, votes := csatPoints(c)
 		return (c.increase("bot_csat_votes", `score="4"`) + c.increase("bot_csat_votes", `score="5"`)) / votes

@@ -126,7 +126,7 @@ func (p *Profile) newForecast(past []day) *forecast {
 			closed:    closed[hour] > 0,
 		}
 		if p.spec.Staffed {
-			f.hours[hour].opening = openingRate(days, number, hour, &rates)
+			f.hours[hour].opening = p.spec.openingRate(days, number, hour, &rates)
 		}
 		low := func(hour int) float64 { return max(rates[wrap(hour)]-doubts[wrap(hour)], 0) }
 		f.hours[hour].floor = min(low(hour-1), low(hour), low(hour+1), p.spec.provenRate(alike, hour))

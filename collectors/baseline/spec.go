@@ -37,6 +37,9 @@ type Spec struct {
 	Repeats bool
 	// DoubtsBadStart says that a subject that fails almost always from its start has an incident. See bad_start.go.
 	DoubtsBadStart bool
+	// OpensAtAnyRate lets the first opening of a help desk explain any rate. It suits a KPI with many subjects, which would
+	// otherwise add up to frequent false alarms in their first weeks.
+	OpensAtAnyRate bool
 	// MayOmitSuccesses says that some bots report only failures, as a widget with only a thumbs-down does.
 	MayOmitSuccesses bool
 	// MayRetire says that a subject without observations has been removed, as a tool can be, so that its incident is over.

@@ -47,12 +47,12 @@ func TestCommaMeansAListOnlyIfNoStreamHasThatName(t *testing.T) {
 		options Options
 		isList  bool
 	}{
-		"existing name":       {Options{Stream: "A,B", MappingIsConfigured: true}, false},
-		"list":                {Options{Stream: "B,A", MappingIsConfigured: true}, true},
-		"missing streams":     {Options{Stream: "X,Y", MappingIsConfigured: true}, true},
-		"no mapping":          {Options{Stream: "B,A"}, false},
-		"name to be created":  {Options{Stream: "X,Y", MappingIsConfigured: true, Create: create}, false},
-		"list despite create": {Options{Stream: "X,B", MappingIsConfigured: true, Create: create}, true},
+		"existing name":          {Options{Stream: "A,B", MappingIsConfigured: true}, false},
+		"list":                   {Options{Stream: "B,A", MappingIsConfigured: true}, true},
+		"missing streams":        {Options{Stream: "X,Y", MappingIsConfigured: true}, true},
+		"name without a mapping": {Options{Stream: "A,B"}, false},
+		"name to be created":     {Options{Stream: "X,Y", MappingIsConfigured: true, Create: create}, false},
+		"list despite create":    {Options{Stream: "X,B", MappingIsConfigured: true, Create: create}, true},
 		"name with the name of an unrelated stream": {Options{Stream: "X,A", MappingIsConfigured: true, Create: create}, false},
 		"only a comma": {Options{Stream: ",", MappingIsConfigured: true}, false},
 		"known list":   {Options{Stream: "A,B", MappingIsConfigured: true, Known: stream.Position{Stream: "A,B", Created: stream.MergedCreated}}, true},
@@ -63,6 +63,8 @@ func TestCommaMeansAListOnlyIfNoStreamHasThatName(t *testing.T) {
 		_, isList := r.(*merger)
 		require.Equal(t, c.isList, isList, name)
 	}
+	_, err := NewReader(t.Context(), tm.nc, Options{Stream: "B,A"})
+	require.ErrorIs(t, err, stream.ErrListWithoutMapping)
 }
 
 func TestStreamWithACommaMayBeCreatedAfterTheStart(t *testing.T) {

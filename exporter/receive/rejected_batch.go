@@ -33,6 +33,7 @@ func (s *server) rejectEvents(decoder *event.Decoder, header map[string][]string
 	var explanations []string
 	var total uint64
 	invalid := map[event.Reject]uint64{}
+	bots := map[event.Reject][]uint32{}
 	valid := map[event.Kind]uint64{}
 	var e event.Event
 	for i, payload := range payloads {
@@ -62,7 +63,7 @@ func (s *server) rejectEvents(decoder *event.Decoder, header map[string][]string
 		total += count
 		if count > 0 {
 			invalid[why] += count
-			s.publisher.NameBots(why, decoder.RejectedBots())
+			bots[why] = append(bots[why], decoder.RejectedBots()...)
 		}
 		switch {
 		case len(explanations) == maxExplained:
@@ -77,7 +78,7 @@ func (s *server) rejectEvents(decoder *event.Decoder, header map[string][]string
 	if total > 1 {
 		explanations = append(explanations, fmt.Sprintf("none of the %d events was stored; fix the request and resend all of them", total))
 	}
-	rej := rejection{http.StatusBadRequest, first.String(), strings.Join(explanations, "\n"), invalid, withReason(valid, first)}
+	rej := rejection{http.StatusBadRequest, first.String(), strings.Join(explanations, "\n"), invalid, withReason(valid, first), bots}
 	if syntaxError != "" && brokenAt > 0 {
 		return redactedError{rej, fmt.Sprintf("event %d: malformed: %s", brokenAt+1, omitted{})}
 	}

@@ -37,6 +37,8 @@ type rejection struct {
 	reason, text string
 	events       map[event.Reject]uint64 // number of rejected events by cause; nil if no event could be read
 	validEvents  map[event.Reject]uint64 // number of valid events that are rejected because their batch has an invalid event
+
+	bots map[event.Reject][]uint32 // the event.BotHash of the rejected events
 }
 
 func (r rejection) Error() string { return r.text }
@@ -163,6 +165,7 @@ func (s *server) unknownPath(w http.ResponseWriter, r *http.Request) {
 func (s *server) deadLetter(r rejection) {
 	for _, events := range []map[event.Reject]uint64{r.validEvents, r.events} {
 		for why, times := range events {
+			s.publisher.NameBots(why, r.bots[why])
 			s.publisher.Reject(why, times)
 		}
 	}

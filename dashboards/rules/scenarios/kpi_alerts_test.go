@@ -41,15 +41,18 @@ var kpiScenarios = append(worseThanUsual(), []scenario{
 		inputs: handovers(200, 0.12, 0).with(usualValue(`kpi="handover"`, 200, 0.12)),
 	}.learned(`kpi="handover",direction="down"`, 0.12, 0),
 	{
-		rule: "BotHandoverWaitLong", lasts: 35 * minute, step: 5 * minute, chart: above("p75", thresholdLine),
-		inputs: slowdown("bot_handover_wait_seconds", "", 30, "300.0", "600.0"),
+		rule: "BotHandoverWaitLong", lasts: 35 * minute, step: 5 * minute, chart: below("rate", ownStart),
+		inputs: slowdown("bot_handover_wait_seconds", "", 30, "300.0", "600.0").with(inputs{
+			"missed": counter("bot_handover_unanswered_total", 0, 0),
+		}),
 		condition: func(h randomHistory) bool {
 			return h.share(hour, "slow", "fast") > 0.25 && h.increase(hour, "slow", "fast") >= 20
 		},
 	},
 	{
-		rule: "BotHandoverWaitLong", variant: "backlog", lasts: 35 * minute, step: 5 * minute, chart: above("p75", thresholdLine),
+		rule: "BotHandoverWaitLong", variant: "backlog", lasts: 35 * minute, step: 5 * minute, chart: below("rate", ownStart),
 		inputs: slowdown("bot_handover_wait_seconds", "", 30, "300.0", "600.0").with(inputs{
+			"missed": counter("bot_handover_unanswered_total", 0, 0),
 			"late": counter(`bot_handover_late_total{wait="long"}`, 60, 60).
 				also("bot_handover_wait_seconds_count{}", 1).also(`bot_handover_wait_seconds_bucket{le="+Inf",}`, 1),
 		}),

@@ -295,7 +295,9 @@ func (s *services) requireAllChats(d *daemon) {
 	chats := int(s.chats.Load())
 	d.requireCounts(chatCounts(chats))
 	d.Ready()
-	require.EqualValues(s.t, chats, d.Value("bot_handover_wait_seconds_count", `bot="shop"`), "handovers that were accepted after their request")
+	// A wait is untimed if both events were published within a millisecond.
+	accepted := d.Value("bot_handover_wait_seconds_count", `bot="shop"`) + d.Value("bot_handover_untimed_total", `bot="shop"`, `by="acceptance"`)
+	require.EqualValues(s.t, chats, accepted, "handovers that were accepted after their request")
 }
 
 // awaitUnready waits until the readiness check fails with the given text, and returns the whole response.

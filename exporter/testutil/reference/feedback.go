@@ -182,7 +182,7 @@ func (f *model) countHandlerVote(v *csatRating, p pair, score int) {
 		change = score
 	}
 	f.series.add("bot_csat_handler_points_total", l, float64(max(0, change)))
-	f.series.add("bot_csat_handler_lowered_points_total", l, float64(max(0, -change)))
+	f.series.add("bot_csat_handler_reduced_points_total", l, float64(max(0, -change)))
 	v.handler = handler
 }
 

@@ -1924,10 +1924,10 @@ spec:
           expr: min_over_time(bot_csat_handler_votes_total[10m]) unless bot_csat_handler_votes_total offset 10m
         - record: instance:bot_csat_handler_points_total:new
           expr: min_over_time(bot_csat_handler_points_total[10m]) unless bot_csat_handler_points_total offset 10m
-        - record: instance:bot_csat_handler_lowered_points_total:new
+        - record: instance:bot_csat_handler_reduced_points_total:new
           expr: |-
-            min_over_time(bot_csat_handler_lowered_points_total[10m])
-            unless bot_csat_handler_lowered_points_total offset 10m
+            min_over_time(bot_csat_handler_reduced_points_total[10m])
+            unless bot_csat_handler_reduced_points_total offset 10m
         - record: instance:bot_traffic_messages_total:new
           expr: min_over_time(bot_traffic_messages_total[10m]) unless bot_traffic_messages_total offset 10m
     - name: bot-totals.rules.slow.4
