@@ -43,7 +43,7 @@ func isWeekendHour(hour int64) bool {
 
 // openingRate returns the highest rate that the opening of a help desk can explain in an hour of the day with the given
 // number. It is 0 once that hour has been seen on a working day.
-func (s *Spec) openingRate(days []lesson, number int64, hour int, rates *rhythm) float64 {
+func (spec *Spec) openingRate(days []lesson, number int64, hour int, rates *rhythm) float64 {
 	const closedRate, factor = 0.07, 2.5
 	seenOn := func(weekdays ...time.Weekday) bool {
 		return slices.ContainsFunc(days, func(l lesson) bool { return l.hours[hour].size > 0 && slices.Contains(weekdays, weekdayOf(l.number)) })
@@ -59,7 +59,7 @@ func (s *Spec) openingRate(days []lesson, number int64, hour int, rates *rhythm)
 	const maxJump = 0.45 // share of the way to 100%
 	highest := slices.Max(rates[:])
 	limit := highest + maxJump*(1-highest)
-	if s.OpensAtAnyRate {
+	if spec.OpensAtAnyRate {
 		limit = 1
 	}
 	followsWeekend := isMidweek(number) && slices.ContainsFunc(days, isWeekend) && !seenOn(time.Friday)

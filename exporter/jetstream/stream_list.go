@@ -38,7 +38,10 @@ func (o *Options) MayBeList(known stream.Position) bool {
 
 func (s *Source) reader(ctx context.Context, known stream.Position) (Reader, error) {
 	if !s.opts.MayBeList(known) {
-		return s, s.refuseListWithoutMapping(ctx, known)
+		if err := s.refuseListWithoutMapping(ctx, known); err != nil {
+			return nil, err
+		}
+		return s, nil
 	}
 	if known.IsIn(s.opts.Stream) {
 		return newMerger(s)

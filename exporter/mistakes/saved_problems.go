@@ -19,8 +19,9 @@ var judgedTime = map[Kind]int64{EventFields: int64(24 * time.Hour), Handovers: c
 
 // ChatProblems returns the current problems of a kind in the sample of chats, including the saved problems.
 func (d *Detector) ChatProblems(kind Kind, now int64) (list []chatsample.Problem) {
-	for _, p := range d.problemsOfKind(kind, now) {
-		list = append(list, p.Problem)
+	problems := d.problemsOfKind(kind, now)
+	for i := range problems {
+		list = append(list, problems[i].Problem)
 	}
 	return list
 }
@@ -41,12 +42,13 @@ func (d *Detector) problemsOfKind(kind Kind, now int64) (list []SavedProblem) {
 	for _, p := range found {
 		list = append(list, SavedProblem{Kind: kind, Problem: p, Until: now + judgedTime[kind]})
 	}
-	for _, saved := range d.Saved {
+	for i := range d.Saved {
+		saved := &d.Saved[i]
 		isFoundAgain := slices.ContainsFunc(found, func(p chatsample.Problem) bool {
 			return p.Bot == saved.Problem.Bot && p.Channel == saved.Problem.Channel
 		})
 		if saved.Kind == kind && now < saved.Until && !isFoundAgain {
-			list = append(list, saved)
+			list = append(list, *saved)
 		}
 	}
 	return list

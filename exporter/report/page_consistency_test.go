@@ -59,7 +59,7 @@ func TestFooterNamesTheRatesThatAreNotTested(t *testing.T) {
 		if k.Windowed() {
 			name = "rates of users"
 		}
-		assert.Contains(t, footer, name)
+		assert.Contains(t, strings.ToLower(footer), name)
 	}
 }
 

@@ -178,7 +178,8 @@ func (b *pageBuilder) notes() []string {
 	if _, missing := b.comparisonGap(); !missing && b.compared {
 		list = append(list, `A change is marked "better" or "worse" only if it is statistically significant, which is checked `+
 			`for most rates, scores, waiting times and lost chats. It is not checked for rates of users, because both periods have many `+
-			`of the same users, or for the service level, the missed handover rate and the average evaluation score.`)
+			`of the same users, or for the service level, the missed handover rate, the average evaluation score, `+
+			`CSAT without a human agent and CSAT with a human agent.`)
 	}
 	if len(b.ChartSpans) > 1 {
 		list = append(list, fmt.Sprintf("Each bar or point in a chart represents one %s. Bars start at 0, whereas the axis of a line "+

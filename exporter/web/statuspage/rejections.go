@@ -47,8 +47,8 @@ func describeRejections(registry prometheus.Gatherer, reads func() map[string]fl
 // recentRejectReasons lists the reasons for which messages were rejected in the hour before a stream time. It is "" if there were none.
 func recentRejectReasons(rejects []engine.Rejected, now time.Time) string {
 	var reasons []string
-	for _, r := range rejects {
-		if isRecent(&r, now) {
+	for i := range rejects {
+		if r := &rejects[i]; isRecent(r, now) {
 			reasons = append(reasons, r.Reason)
 		}
 	}

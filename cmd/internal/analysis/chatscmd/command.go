@@ -44,7 +44,8 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		"It can be of any kind that the why command names as a cause. Repeat the flag to require several.").
 		PlaceHolder("ATTRIBUTE").NoEnvar().Strings()
 	failed := cmd.Flag("failed", "Include only chats that this KPI counts as failed: "+strings.Join(collectors.CauseKPI.Values, ", ")+
-		". For csat, that is a score of up to 3, or up to N with csat:N. The failed reply or rating must then match --with, and lie between --from and --to.").
+		". For csat, that is a score of up to 3, or up to N with csat:N. "+
+		"The failed reply or rating must then match --with, and lie between --from and --to.").
 		PlaceHolder("KPI").NoEnvar().String()
 	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		feedback, err := parseFeedback(*feedbackFlag)
