@@ -109,7 +109,7 @@ func (b *board) multiStat(title, description string, list ...collectors.KPI) *pa
 func sampleNoun(k collectors.KPI) string {
 	name := k.Denominator.Series[0].Metric.Name
 	for _, n := range []struct{ inName, noun string }{
-		{"csat_votes", "votes"}, {"csat_score", "ratings"}, {"csat", "surveys"}, {"feedback", "ratings"},
+		{"csat_votes", "votes"}, {"handler_votes", "votes"}, {"csat_score", "ratings"}, {"csat", "surveys"}, {"feedback", "ratings"},
 		{"users", "users"}, {"chats", "chats"}, {"outreach", "chats"},
 		{"messages", "messages"}, {"calls", "calls"}, {"checks", "checks"}, {"handover", "requests"}, {"response", "responses"},
 	} {
