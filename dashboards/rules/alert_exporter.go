@@ -123,8 +123,7 @@ func exporterAlerts() []alertSpec {
 				"Add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.",
 			Meaning: "KPIs are too high, because several targets count the same events and the rules and dashboards add " +
 				"up their values.",
-			Threshold: "targets of one installation and partition have the same first event, and differ in a label other than " +
-				"`instance`, `pod` and `replica_labels`",
+			Threshold: "targets have the same first event, and differ in a label other than `instance`, `pod` and `replica_labels`",
 		}),
 		singleRule("BotCountedAnew", Recent{
 			Common: Common{Severity: warning}, Lookback: day,
@@ -201,7 +200,7 @@ func exporterAlerts() []alertSpec {
 			Summary:     "Job {{ $labels.job }}: replicas counted differently, so their KPIs may disagree.",
 			Description: "They differ at stream message {{ $value }}. If they read different streams, give them different jobs.",
 			Meaning:     "Two replicas got different results from the same messages, or do not read the same messages.",
-			Threshold:   "replicas differ in their state at one stream position, or stay at different positions",
+			Threshold:   "replicas have different states, or stay at different positions",
 		}),
 		singleRule("BotConfigReloadFailed", Common{Severity: warning, For: 5 * minute},
 			func(sel selection, s Common) promql.Expr { return sel.last(self.ConfigReloaded).Where("==", 0) }, Alert{

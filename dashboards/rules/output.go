@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -128,9 +127,6 @@ func (w *fileWriter) yaml(path, head string, documents ...any) {
 	b := bytes.NewBufferString(head)
 	e := yaml.NewEncoder(b)
 	e.SetIndent(2)
-	if strings.HasPrefix(path, rulesDir) { // saves four spaces in almost every line
-		e.CompactSeqIndent()
-	}
 	for _, d := range documents {
 		w.put(path, b, e.Encode(d))
 	}

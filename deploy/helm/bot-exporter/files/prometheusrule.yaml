@@ -1504,7 +1504,7 @@ spec:
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMisplaced.md
-        # Fires if targets of one installation and partition have the same first event, and differ in a label other than `instance`, `pod` and `replica_labels`.
+        # Fires if targets have the same first event, and differ in a label other than `instance`, `pod` and `replica_labels`.
         - alert: BotCountedTwice
           expr: |-
             max by (cluster, namespace, job, partition) (
@@ -1607,7 +1607,7 @@ spec:
               {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCheckpointStale.md
-        # Fires if replicas differ in their state at one stream position, or stay at different positions.
+        # Fires if replicas have different states, or stay at different positions.
         - alert: BotReplicasDiverged
           expr: |-
             min by (cluster, namespace, job, basis) (
