@@ -29,7 +29,7 @@ func (sel selection) eventsMissing(Common) {
 			incident := incidentAlert{baseline: b, test: baseline.Collapse, prefix: botChannelPrefix, problem: missing.problem}
 			a := incident.rule(sel, Alert{Meaning: "Events that usually follow the bot's chats have stopped."})
 			if b.Queue { // only a help desk closes, and the other events follow the number of chats
-				a.Expr = incident.unlessHoliday(sel, a.Expr)
+				a.Expr = incident.unlessDeskIsOnHoliday(sel, a.Expr)
 			}
 			a.Description = missing.impact
 			a.Suffix = m.Name

@@ -29,6 +29,5 @@ func (sel selection) handoverFell(Common) {
 	}
 	a := incident.rule(sel, Alert{Meaning: "Users have almost stopped asking for a human agent. The handover feature may be broken."})
 	a.Expr = incident.unlessHoliday(sel, a.Expr)
-	a.comment = "The gauge reaches 1 when the rate is clearly below a tenth of its usual value, and stays there until handovers return."
 	sel.addAlert(a)
 }

@@ -39,6 +39,8 @@ func TestListedHolidayIsQuietButHidesNoLaterFailure(t *testing.T) {
 		within  period
 	}{
 		"the desk is closed":       {changes: with(officeDesk, during(friday, closed))},
+		"a 24-hour desk is closed": {changes: with(during(friday, closed))},
+		"one agent is on call":     {changes: with(officeDesk, handoverRate(0.4), during(friday, acceptedShare(0.05)))},
 		"no handover is offered":   {changes: with(during(friday, noOffers))},
 		"the traffic is a trickle": {changes: with(during(friday, trafficTimes(0.05)))},
 		"only agents send surveys": {changes: with(officeDesk, agentSurvey, responseRate(0.6), during(friday, closed))},
@@ -78,6 +80,15 @@ func TestListedHolidayIsQuietButHidesNoLaterFailure(t *testing.T) {
 	}
 }
 
+// Thursday and Friday are listed, but the help desk works its usual hours on Thursday.
+func TestDeskThatWorksOnTheFirstOfTwoHolidaysIsQuiet(t *testing.T) {
+	t.Parallel()
+	m := monitoring{rules: loadConfiguredRules(t, "EventsMissing", listHolidays(days(17, 19))), scrapeInterval: 5, evaluationInterval: 10}
+	watched := days(17, 22)
+	history := m.scrapeFullBot(newRandom(7, 0), 1000, days(9, 22), with(officeDesk, during(days(18, 19), acceptedShare(0))))
+	assert.Empty(t, describeAlerts(firstNotifications(notify(t, m.evaluate(t, history, watched).Alerts(), watched))))
+}
+
 func TestThinTrafficOnListedHolidaysIsQuiet(t *testing.T) {
 	listed := days(17, 20)
 	m := monitoring{rules: loadConfiguredRules(t, "EventsMissing|Traffic", listHolidays(listed)), scrapeInterval: 4, evaluationInterval: 4}
@@ -108,6 +119,8 @@ func TestFailureOnAListedHolidayAlertsInTime(t *testing.T) {
 		"ratings stop":           {1000, nil, responseRate(0), "BotEventsMissing", "warning", 4 * hour},
 		"a 24-hour desk stops":   {800, with(busyDesk), acceptedShare(0), "BotHandoverWaitLong", "warning", hour},
 		"an office desk stops":   {800, with(busyDesk, officeDesk), acceptedShare(0), "BotHandoverWaitLong", "warning", hour},
+		"a small desk stops":     {100, with(busyDesk), acceptedShare(0), "BotEventsMissing", "warning", 8 * hour},
+		"a small office stops":   {100, with(busyDesk, officeDesk), acceptedShare(0), "BotEventsMissing", "warning", 8 * hour},
 	}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

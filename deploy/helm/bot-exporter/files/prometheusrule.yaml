@@ -86,7 +86,6 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&var-smoothing=1h&to=now
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
         # Fires if handovers have almost stopped, unless LLM errors explain it.
-        # The gauge reaches 1 when the rate is clearly below a tenth of its usual value, and stays there until handovers return.
         - alert: BotHandoverFell
           expr: |-
             (
@@ -167,7 +166,7 @@ spec:
         # The offsets check that agents were on duty within 90 minutes of this time yesterday and last week.
         - alert: BotHandoverWaitLong
           expr: |-
-            max by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_handover_oldest_recent_wait_seconds)) > 600
+            max by (cluster, namespace, job, bot, channel) (bot_handover_oldest_recent_wait_seconds) > 600
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_requests_total{via="takeover"}[30m]))) >= 5
             unless sum by (cluster, namespace, job, bot, channel) (
               max without (instance, pod) (increase(bot_handover_wait_seconds_count[30m]))
