@@ -43,11 +43,12 @@ type changeGroup struct {
 // findings holds the results of testing a report's KPIs.
 type findings struct {
 	worse, better changeGroup
-	evaluators    changeGroup          // the evaluation scores that changed, which are neither better nor worse
-	noChangeNote  string               // set if the periods were compared and nothing changed significantly
-	recoveryNote  string               // names the KPIs that are back to usual
-	marks         map[verdictID]mark   // for each tested KPI; see Report.markOf
-	cards         map[string]cardBasis // by KPI, for all bots of the report
+	evaluators    changeGroup         // the evaluation scores that changed, which are neither better nor worse
+	noChangeNote  string              // set if the periods were compared and nothing changed significantly
+	recoveryNote  string              // names the KPIs that are back to usual
+	marks         map[verdictID]mark  // for each tested KPI; see Report.markOf
+	bases         map[verdictID]basis // for each tested KPI; see Report.withFairPrevious
+	hadIncident   map[string]bool     // the bots, and allBots, whose previous period had an incident in a main KPI
 }
 
 type verdictID struct{ kpi, bot string }
@@ -73,7 +74,7 @@ func (r *Report) markOf(row *Row) mark {
 // significantChanges tests the KPIs of all bots. The evaluators have their own list, so that a change of many evaluators cannot
 // displace a KPI that got worse.
 func (r *Report) significantChanges() findings {
-	f := findings{marks: map[verdictID]mark{}, cards: map[string]cardBasis{}}
+	f := findings{marks: map[verdictID]mark{}, bases: map[verdictID]basis{}, hadIncident: map[string]bool{}}
 	all := r.allSeries()
 	tests := 0
 	for _, s := range all {
@@ -93,10 +94,7 @@ func (r *Report) significantChanges() findings {
 			c = cmp.Or(r.worstDayDespiteRhythm(s, tests), c)
 		}
 		if !s.kpi.NoDirection {
-			mark := s.mark(verdict, c)
-			f.marks[verdictID{s.row.KPI, s.bot()}] = mark
-			f.marks[verdictID{s.row.KPI, allBots}] = mark // A KPI's last series is its total or its only bot.
-			f.cards[s.row.KPI] = r.timeline.cardBasis(s, c, all)
+			f.addVerdict(s, s.mark(verdict, c), r.timeline.basisOf(s, c, all))
 		}
 		switch {
 		case c == nil && s.bot() != allBots && r.timeline.isBackToUsual(s):
@@ -126,6 +124,17 @@ func (r *Report) significantChanges() findings {
 		f.addNote(runawayNote)
 	}
 	return f
+}
+
+// addVerdict stores how the value of a series is compared. A KPI's last series is its total or its only bot, and so stands for all bots.
+func (f *findings) addVerdict(s *kpiSeries, m mark, b basis) {
+	for _, bot := range []string{s.bot(), allBots} {
+		f.marks[verdictID{s.row.KPI, bot}] = m
+		f.bases[verdictID{s.row.KPI, bot}] = b
+		if b.hadIncident && s.kpi.Primary {
+			f.hadIncident[bot] = true
+		}
+	}
 }
 
 // addNote adds a sentence to the note on what got worse.

@@ -126,6 +126,9 @@ func addChangeColumn(v *htmlpage.Table, name string, c columnChange) {
 		row := &c.rows[i]
 		change := htmlpage.Cell{Text: row.change(), Value: formatPlain(row.difference().amount), Previous: FormatValue(row.Unit, row.Previous)}
 		change.Worse = slices.Contains(c.worse, i)
+		if slices.Contains(c.usual, i) {
+			change.Previous = "the usual " + change.Previous
+		}
 		if change.Text != "" && row.Item != "" {
 			change.Text += " in " + row.Item
 		}

@@ -15,6 +15,7 @@ type columnChange struct {
 	column string // the name of the column
 	rows   []Row  // the value and the previous value, for each row of the table
 	worse  []int  // the indexes of the rows that got significantly worse
+	usual  []int  // the indexes of the rows whose previous value is the usual value
 }
 
 // previousTableSpan is the index of the previous period in the spans of Query.Tables.
@@ -67,7 +68,11 @@ func (r *Report) botChanges(t *Table) (list []columnChange) {
 			if r.findings.marks[verdictID{k.Name, cells[0].Text}] == (mark{verdict: "worse"}) {
 				c.worse = append(c.worse, len(c.rows))
 			}
-			c.rows = append(c.rows, largest)
+			fair, isUsual := r.withFairPrevious(largest, cells[0].Text)
+			if isUsual {
+				c.usual = append(c.usual, len(c.rows))
+			}
+			c.rows = append(c.rows, fair)
 		}
 		list = append(list, c)
 	}

@@ -44,6 +44,15 @@ func TestCardIsComparedWithTheUsualValueAfterAnIncident(t *testing.T) {
 		require.GreaterOrEqual(t, i, 0)
 		f := cards[i].Figures[0]
 		assert.Equal(t, want, []string{f.Value, f.Change.Text, f.Change.Verdict, f.Previous}, "bot %q", bot)
+		if bot == "" {
+			table := r.botTable(minBotLines)
+			containment := table.changes[slices.IndexFunc(table.changes, func(c columnChange) bool { return c.column == "Containment rate" })]
+			changes := map[string]string{}
+			for i, cells := range table.Rows {
+				changes[cells[0].Text] = containment.rows[i].change()
+			}
+			assert.Equal(t, map[string]string{"shop": "±0.0\u202fpp", "bank": "-40.0\u202fpp"}, changes, "in the table of bots")
+		}
 		if bot == "shop" {
 			score := cards[slices.IndexFunc(cards, func(c htmlpage.Card) bool { return c.Name == "CSAT score" })].Figures[0]
 			assert.Equal(t, "4.01", score.Value)
