@@ -121,7 +121,7 @@ var (
 		"Amount by which the sum of the observed values can be worse than expected on an ordinary bad day.")
 
 	BaselineCounters = []*metric.Def{BaselineObservations, BaselineObserved, BaselineExpected, BaselineVariance, BaselineTolerance}
-	BaselineMetrics  = slices.Concat(BaselineCounters, alertGauges)
+	BaselineMetrics  = slices.Concat(BaselineCounters, []*metric.Def{Runaways}, alertGauges)
 )
 
 var baselineOutcome = metric.OneOf("outcome", session.Escalated.String(), session.Abandoned.String())

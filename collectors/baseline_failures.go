@@ -46,14 +46,14 @@ func (list *untestedHours) since(at int64) untestedHours {
 func (p *profiles) observeFailure(s *subject, f *session.Fact, count uint32) {
 	n, peers := p.sessions.AddFailure(f, s.item, baseline.MaxRepeats, s.retryPause(f.Clock))
 	if n == runawayFailures {
-		p.runaways = append(p.runaways, Runaway{s.learner.Name, UnitChats, 1})
+		s.runaways.chats++
 	}
 	switch {
 	case n > MaxFailuresPerChat && s.LacksSuccesses(f.Clock):
 		s.Observe(f.Clock, count, 1)
 	case n > baseline.MaxRepeats:
 		s.untested.add(f.Clock, 0)
-		p.noteUntested(s, n)
+		s.runaways.addUntested(n)
 	case n > MaxFailuresPerChat && f.Clock >= s.skipsRetriesUntil && s.hasEnoughPeers(n, peers, f.Clock):
 		s.FailurePairs += n - 1
 		s.Observe(f.Clock, count, 1)
@@ -62,7 +62,7 @@ func (p *profiles) observeFailure(s *subject, f *session.Fact, count uint32) {
 	default:
 		s.ObserveUntested(f.Clock, count, n)
 		s.untested.add(f.Clock, 1)
-		p.noteUntested(s, n)
+		s.runaways.addUntested(n)
 	}
 }
 

@@ -45,6 +45,19 @@ func TestRepeatedFailuresAreAnIncidentOnlyInSeveralChats(t *testing.T) {
 	}
 }
 
+func TestRunawaysOfAllToolsAddUpAcrossRestarts(t *testing.T) {
+	r := newBaselineRun(Defaults())
+	r.chat(5*24, time.Hour, callOf("search", ""), callOf("orders", ""))
+	for _, tool := range []string{"search", "orders"} {
+		r.chat(30, time.Hour, callOf("search", ""), callOf("orders", ""))
+		r.send("loop in "+tool, times(300, callOf(tool, "timeout"))...)
+		r.set = r.restarted(t).set.Reconfigure(Defaults())
+	}
+	all := series(r.set, r.stored)
+	require.EqualValues(t, 2, all[Runaways.Name+`{bot="b",channel="web",kpi="tool_errors",unit="chats"}`])
+	require.EqualValues(t, 2*(300-MaxFailuresPerChat), all[Runaways.Name+`{bot="b",channel="web",kpi="tool_errors",unit="failures"}`])
+}
+
 func TestTwoFailingChatsAreAnIncidentOnlyIfSuchChatsAreUnusual(t *testing.T) {
 	good, stuck := times(3, callOf("search", "")), times(8, callOf("search", "timeout"))
 	for _, areUsual := range []bool{false, true} {

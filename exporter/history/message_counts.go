@@ -8,7 +8,6 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -66,10 +65,6 @@ const (
 
 // countDependent counts an event that a replay counts differently if it lacks the previous week.
 func (r *metricReader) countDependent(f *session.Fact) {
-	for _, runaway := range r.set.Runaways() {
-		series := []string{collectors.RunawayFailures.Name, pairKey(r.set.PairLabels(f.Pair)), runaway.KPI, runaway.Unit}
-		r.dependent[strings.Join(series, labelSeparator)] += runaway.N
-	}
 	isRating := f.Kind == event.FeedbackGiven || f.Kind == event.CSATSubmitted || f.Kind == event.CSATOffered
 	isFirst := f.FirstRating || f.FirstCSAT || f.FirstSurvey
 	switch {

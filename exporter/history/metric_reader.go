@@ -49,6 +49,9 @@ func isRecorded(def *metric.Def) bool {
 	return def.Type != metric.TypeGauge || slices.ContainsFunc(reportedSeries(), func(s collectors.Series) bool { return s.Metric == def })
 }
 
+// RunawaysName is the metric name under which a Day has [collectors.Runaways].
+const RunawaysName = "runaway_failures"
+
 // RecordedBucket returns the bound of the histogram bucket that reports read, or 0 if there is none, and the metric name under
 // which a Day has that bucket. The Value.Number of such a series counts the observations up to the bound. Its Value.Count counts the
 // observations that were compared with the bound, because releases up to 0.11.0 record no buckets and may have written part of a day.
@@ -101,6 +104,9 @@ func newMetricReader(set *collectors.Set, day *Day) *metricReader {
 	for _, f := range set.Families() {
 		if def := f.Def(); isRecorded(def) {
 			r.families = append(r.families, followedFamily{Family: f, name: def.Name, isLevel: IsLevel(def)})
+		}
+		if f.Def() == collectors.Runaways {
+			r.families = append(r.families, followedFamily{Family: f, name: RunawaysName})
 		}
 		if bound, name := RecordedBucket(f.Def()); bound > 0 {
 			r.families = append(r.families, followedFamily{Family: f, name: name, bound: bound})

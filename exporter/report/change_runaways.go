@@ -1,6 +1,7 @@
 package report
 
 import (
+	"math"
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -40,7 +41,7 @@ func (r *Report) runawayRow(s *kpiSeries, unit string) *Row {
 func (r *Report) leaveOutRunaways(s *kpiSeries) {
 	row := r.runawayRow(s, collectors.UnitFailures)
 	chats := r.runawayRow(s, collectors.UnitChats)
-	if row == nil || chats != nil && chats.Value > 1 {
+	if row == nil || chats != nil && math.Round(chats.Value) > 1 { // Prometheus estimates the count
 		return
 	}
 	s.leaveOut(&s.now, row.Value)

@@ -8,8 +8,15 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
+
+func TestHistoryKeepsItsNameForRunaways(t *testing.T) {
+	assert.Equal(t, "runaway_failures", history.RunawaysName)
+	assert.Equal(t, []string{"bot", "channel", "kpi", "unit"}, collectors.Runaways.LabelNames())
+}
 
 func TestRunawayChatIsNoFindingButOutagesAre(t *testing.T) {
 	type calls struct{ good, failed int } // of each kind, in one chat

@@ -52,8 +52,6 @@ type Capabilities struct {
 	// CountsUsers says that the source can count the unique users of a range that starts at midnight, and not only those
 	// of rolling windows.
 	CountsUsers bool
-	// HasRunaways says that the source has collectors.RunawayFailures.
-	HasRunaways bool
 }
 
 // AdaptTo changes the spans and the KPIs of the query to suit a source. The source calls it as soon as it knows

@@ -38,7 +38,7 @@ func (h *HistorySource) Read(ctx context.Context, q *Query) (*Result, error) {
 	if len(files) == 0 {
 		return nil, ErrNoEvents
 	}
-	q.AdaptTo(Capabilities{Coverage: coverageOf(files), Resolution: history.Resolution, CountsUsers: true, HasRunaways: true})
+	q.AdaptTo(Capabilities{Coverage: coverageOf(files), Resolution: history.Resolution, CountsUsers: true})
 	r := newHistoryReader(h, q)
 	r.start = files[0].From
 	r.result.Warnings = append(r.result.Warnings, h.Recount.Warnings(q.Previous.From, q.Period.To, q.Period.From.Location())...)

@@ -27,16 +27,6 @@ func (f *storedFamily) add(labels []string) *history.Value {
 	return v
 }
 
-// increase adds a whole number to a series, which it creates if necessary.
-func (f *storedFamily) increase(labels []string, n int64) {
-	i := slices.IndexFunc(f.labels, func(other []string) bool { return slices.Equal(other, labels) })
-	if i < 0 {
-		i = len(f.labels)
-		f.add(labels)
-	}
-	*f.values[i] = history.Integer(int64(f.values[i].Number()) + n)
-}
-
 // typed returns the family as metric.Histograms or metric.Scalars, depending on its definition.
 func (f *storedFamily) typed() metric.Family {
 	if f.def.Type == metric.TypeHistogram {
