@@ -62,6 +62,27 @@ func TestCardIsComparedWithTheUsualValueAfterAnIncident(t *testing.T) {
 	}
 }
 
+// Usually, 10% of the chats have a handover. On 2 March, 80% do, and on 9 March, 50%.
+func TestTableOfBotsMarksAnIncidentThatIsMilderThanThePreviousOne(t *testing.T) {
+	var l chatLog
+	for day := 2; day <= 10; day++ {
+		for i := range 100 {
+			var events []event.Event
+			if i%10 < max(1, map[int]int{2: 8, 9: 5}[day]) {
+				events = append(events, event.Event{Kind: event.HandoverRequested, Via: event.ViaTicket})
+			}
+			l.exchange(time.Date(2026, 3, day, 0, 10*i, 0, 0, time.UTC), "shop", fmt.Sprint(day, "-", i), events...)
+		}
+	}
+	r := l.report(t, func(_ *Events, o *Options) {
+		*o = Options{Period: parsePeriod(t, "2026-03-09", "2026-03-09")}.Charted()
+	})
+	changes := r.botTable(minBotLines).changes
+	containment := changes[slices.IndexFunc(changes, func(c columnChange) bool { return c.column == "Containment rate" })]
+	assert.Equal(t, "-40.0\u202fpp", containment.rows[0].change())
+	assert.Equal(t, []int{0}, containment.worse)
+}
+
 func TestTableOfBotsOmitsBotsWithoutDataInEitherPeriod(t *testing.T) {
 	var l chatLog
 	for i, bot := range []string{"stopped", "running", "added"} {

@@ -65,12 +65,15 @@ func (r *Report) botChanges(t *Table) (list []columnChange) {
 					largest = *row
 				}
 			}
-			if r.findings.marks[verdictID{k.Name, cells[0].Text}] == (mark{verdict: "worse"}) {
-				c.worse = append(c.worse, len(c.rows))
-			}
-			fair, isUsual := r.withFairPrevious(largest, cells[0].Text)
+			id := verdictID{k.Name, cells[0].Text}
+			isWorse := r.findings.marks[id] == mark{verdict: "worse"}
+			fair, isUsual := r.withFairPrevious(largest, id.bot)
 			if isUsual {
 				c.usual = append(c.usual, len(c.rows))
+				isWorse = r.findings.bases[id].verdict == "worse"
+			}
+			if isWorse {
+				c.worse = append(c.worse, len(c.rows))
 			}
 			c.rows = append(c.rows, fair)
 		}
