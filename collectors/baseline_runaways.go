@@ -22,14 +22,21 @@ const (
 	UnitChats    = "chats"
 )
 
-// RunawaysOf selects the [Runaways] of the KPI with the given name, and reports whether that KPI can have any.
-func RunawaysOf(kpi string) (Count, bool) {
+// RunawayList lists the [Runaways] of all KPIs, so that a report needs only one query for them.
+// NoDirection makes the report read the list for each step of its charts.
+var RunawayList = KPI{
+	Name: "Runaway chats", Unit: UnitCount, NoDirection: true,
+	Numerator: All(Runaways), GroupBy: []metric.Label{Runaways.Label("kpi"), Runaways.Label("unit")},
+}
+
+// RunawayItem returns the item of [RunawayList] for the KPI with the given name and a unit, and reports whether there can be one.
+func RunawayItem(kpi, unit string) (string, bool) {
 	for _, b := range Baselines {
 		if b.Repeats && b.Measures[0].Title == kpi {
-			return All(Runaways).Is(BaselineKPI.Name, b.Name), true
+			return RunawayList.ItemName([]string{b.Name, unit}), true
 		}
 	}
-	return Count{}, false
+	return "", false
 }
 
 // StopOtherBaselines is like [Set.StopBaselines], but keeps the baselines that count the [Runaways].

@@ -10,30 +10,14 @@ import (
 // runawayNote explains why the findings can differ from the figures and charts.
 const runawayNote = "The findings leave out the failures that a single chat repeated many times."
 
-func runawayName(kpi, unit string) string { return kpi + ", runaway " + unit }
-
-// runawayKPIs returns counts of the runaway chats and their failures for each KPI that can have them.
-func runawayKPIs(kpis []collectors.KPI) (list []collectors.KPI) {
-	for i := range kpis {
-		count, ok := collectors.RunawaysOf(kpis[i].Name)
-		if !ok || !hasSampleSize(&kpis[i]) {
-			continue
-		}
-		for _, unit := range []string{collectors.UnitFailures, collectors.UnitChats} {
-			list = append(list, collectors.Number(runawayName(kpis[i].Name, unit), "", count.Is("unit", unit)))
-		}
-	}
-	return list
-}
-
 // runawayRow returns a series' count of runaway chats or of their failures, or nil.
 func (r *Report) runawayRow(s *kpiSeries, unit string) *Row {
-	name := runawayName(s.kpi.Name, unit)
-	i := slices.IndexFunc(r.perBot, func(k kpiByBot) bool { return k.Name == name })
-	if i < 0 {
+	item, ok := collectors.RunawayItem(s.kpi.Name, unit)
+	i := slices.IndexFunc(r.perBot, func(k kpiByBot) bool { return k.Name == collectors.RunawayList.Name })
+	if !ok || i < 0 {
 		return nil
 	}
-	return indexSamples(r.perBot[i].rows)[sampleID{bot: s.bot()}]
+	return indexSamples(r.perBot[i].rows)[sampleID{s.bot(), item}]
 }
 
 // leaveOutRunaways removes the failures of a runaway chat from a series, so that the chat neither is a finding nor hides one. It keeps

@@ -207,7 +207,7 @@ func (p *plan) buildSummaryQueries(o Options, source Capabilities) {
 	o.ChartStep = ""
 	b := &p.perBot
 	summary := summaryKPIs(p.shown, o.Value)
-	summary.KPIs = append(summary.KPIs, runawayKPIs(summary.KPIs)...)
+	summary.KPIs = append(summary.KPIs, collectors.RunawayList)
 	b.buildQuery(o, []*collectors.Module{summary})
 	b.query.BadlyRated = o.Value.Amount > 0
 	if o.RowsOnly {
