@@ -17,7 +17,7 @@ func (r *Report) runawayRow(s *kpiSeries, unit string) *Row {
 	if !ok || i < 0 {
 		return nil
 	}
-	return indexSamples(r.perBot[i].rows)[sampleID{s.bot(), item}]
+	return r.perBot[i].samples[sampleID{s.bot(), item}]
 }
 
 // leaveOutRunaways removes the failures of a runaway chat from a series, so that the chat neither is a finding nor hides one. It keeps

@@ -88,6 +88,9 @@ func (b *builder) botRows() (list []kpiByBot) {
 			k.samples = indexSamples(b.shownRows("", kpi))
 		}
 		k.rows = b.shownRows("", k.index)
+		if k.Name == collectors.RunawayList.Name { // A count is its own sample size.
+			k.samples = indexSamples(k.rows)
+		}
 		list = append(list, k)
 	}
 	return list
