@@ -13,7 +13,7 @@ const runawayFailures = 10
 
 // Runaways lets reports leave out the failures of a runaway chat, as the baselines do.
 var Runaways = metric.Counter("bot_baseline_runaways_total",
-	"Number of chats that failed at least ten times, and of those failures that the alerts ignored because other chats did not have them.",
+	"Number of chats that failed at least ten times, or of their failures that the alerts ignored, depending on the label unit.",
 	KPILabel(func(b *Baseline) bool { return b.Repeats }), metric.OneOf("unit", UnitFailures, UnitChats))
 
 // The values of the label unit in [Runaways].

@@ -25,8 +25,8 @@ func (i incidentAlert) unlessDeskIsOnHoliday(sel selection, e promql.Expr) promq
 	if len(sel.cfg.Holidays) == 0 {
 		return e
 	}
-	const shift, few = 3 * hour, 3
-	const lately = 8 * hour // outlasts the detection of a small desk's outage, but not a night
+	const shift, few = 3 * hour, 3 // A desk works if it accepts a few requests, and most of them, within a shift.
+	const lately = 8 * hour        // outlasts the detection of a small desk's outage, but not a night
 	accepted := sel.count(currentWaits().Denominator, shift, 0)
 	half := promql.Number(0.5).Mul(sel.count(collectors.Takeovers.Numerator, shift, 0))
 	works := sel.holidays().only(accepted.Where(">=", few).Compare(">", half), shift)
