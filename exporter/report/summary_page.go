@@ -22,7 +22,7 @@ type kpiByBot struct {
 	collectors.KPI
 	rows    []Row
 	index   int               // the position of the KPI in the summary query
-	samples map[sampleID]*Row // the sample sizes; nil unless the KPI is tested
+	samples map[sampleID]*Row // the sample sizes; nil unless the tests need them
 }
 
 type sampleID struct{ bot, item string }
