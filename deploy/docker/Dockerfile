@@ -24,7 +24,7 @@ COPY cmd cmd
 COPY collectors collectors
 COPY dashboards dashboards
 COPY exporter exporter
-ARG TARGETOS TARGETARCH GOFIPS140=off VERSION=0.13.0-dev REVISION=unknown BRANCH=unknown BUILDDATE=unknown
+ARG TARGETOS TARGETARCH GOFIPS140=off VERSION=0.14.0-dev REVISION=unknown BRANCH=unknown BUILDDATE=unknown
 RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
     V=github.com/prometheus/common/version && \
     CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH GOFIPS140=$GOFIPS140 GOFLAGS=-mod=readonly \
@@ -34,7 +34,7 @@ RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache
     mkdir -p /out/volume && mkdir -m 0770 /out/volume/data
 
 FROM ${BASE}
-ARG VERSION=0.13.0-dev REVISION=unknown
+ARG VERSION=0.14.0-dev REVISION=unknown
 LABEL org.opencontainers.image.title="bot-exporter" \
       org.opencontainers.image.description="Prometheus exporter for chatbots and AI agents" \
       org.opencontainers.image.source="https://github.com/bot-exporter/bot-exporter" \

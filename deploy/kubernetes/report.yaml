@@ -32,7 +32,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           initContainers:
             - name: page
-              image: &image ghcr.io/bot-exporter/bot-exporter:0.13.0-dev
+              image: &image ghcr.io/bot-exporter/bot-exporter:0.14.0-dev
               args: [report, --prometheus.url=http://prometheus:9090, --format=html, --output=/report/week.html]
               volumeMounts: &mounts [{name: report, mountPath: /report}]
               securityContext: &security {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}

@@ -10,7 +10,7 @@ import (
 )
 
 // developmentVersion is the version of every build that is not a release. It must equal the version of the Helm chart.
-const developmentVersion = "0.13.0-dev"
+const developmentVersion = "0.14.0-dev"
 
 // releaseTag matches the module version of a release or release candidate, but not the pseudo-version of an untagged commit.
 var releaseTag = regexp.MustCompile(`^v\d+\.\d+\.\d+(-rc\.\d+)?$`)

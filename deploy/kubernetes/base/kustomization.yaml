@@ -11,4 +11,4 @@ resources:
   - statefulset.yaml
 images:
   - name: ghcr.io/bot-exporter/bot-exporter
-    newTag: "0.13.0-dev"
+    newTag: "0.14.0-dev"

@@ -6,4 +6,4 @@ resources:
   - servicemonitor.yaml
 images:
   - name: ghcr.io/bot-exporter/bot-exporter
-    newTag: "0.13.0-dev"
+    newTag: "0.14.0-dev"

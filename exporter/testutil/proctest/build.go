@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -120,11 +121,12 @@ func goCommand(args ...string) ([]byte, error) {
 }
 
 // BuildRelease builds bot-exporter from the given commit, once per test binary, and returns its path. It skips the test
-// if the clone lacks the commit. Tests of any release but the latest are left to the nightly workflow.
+// if the clone lacks the commit. Tests of any release but the last two are left to the nightly workflow.
 func BuildRelease(t testing.TB, commit string) string {
 	t.Helper()
 	testutil.Slow(t)
-	if commit != LatestRelease() {
+	releases := Releases()
+	if !slices.Contains(releases[len(releases)-2:], commit) {
 		testutil.Nightly(t)
 	}
 	top := strings.TrimSpace(Run(t, exec.Command("git", "rev-parse", "--show-toplevel")))
