@@ -41,15 +41,13 @@ func TestDecoderHasRoomForAnotherField(t *testing.T) {
 
 	output, err := exec.CommandContext(t.Context(), "go", "run",
 		"-overlay", testutil.TempFile(t, "overlay.json", overlay), testutil.TempFile(t, "main.go", printTopics),
-		with(`"added":"fast parser"`),
-		with(`"added":"slow\u0020parser"`),
+		with(`"added":"a value"`),
 		typical,
 		with(`"added":"once","added":"twice"`),
 	).CombinedOutput()
 
 	require.NoError(t, err, "%s", output)
-	require.Equal(t, `"fast parser" <nil>
-"slow parser" <nil>
+	require.Equal(t, `"a value" <nil>
 "" <nil>
 "" malformed
 `, string(output))

@@ -17,7 +17,7 @@ func (d *Decoder) decodeBase64Data() {
 	}
 	root := r.root
 	r.seen[fData] = false
-	if data, ok := decodeBase64(encoded.s); !ok || !d.parse(data, dataNames) {
+	if data, ok := decodeBase64(encoded.s); !ok || !d.parser.parse(data, dataNames, r) {
 		r.values[fDataBase64].kind = invalidKind
 	} else {
 		r.put(fData, rawValue{kind: r.root})

@@ -23,9 +23,9 @@ func TestNoValueOfSegmentRejectsAnEvent(t *testing.T) {
 		data := `{"bot":"b","channel":"web","event":"x","segment":` + value
 		const envelope = `{"specversion":"1.0","id":"e","source":"s","type":"bot.custom","data":`
 		for mode, m := range map[string]message{
-			"structured":  {payload: []byte(envelope + data + `}}`)},
-			"slow parser": {payload: []byte(envelope + data + `,"tags":["a"]}}`)},
-			"binary":      {header: "ce-specversion:1.0\nce-id:e\nce-source:s\nce-type:bot.custom\n", payload: []byte(data + `}`)},
+			"structured":    {payload: []byte(envelope + data + `}}`)},
+			"with an array": {payload: []byte(envelope + data + `,"tags":["a"]}}`)},
+			"binary":        {header: "ce-specversion:1.0\nce-id:e\nce-source:s\nce-type:bot.custom\n", payload: []byte(data + `}`)},
 		} {
 			t.Run(mode+" "+value, func(t *testing.T) {
 				checkDecode(t, parseHeader(m.header), m.payload)
