@@ -44,6 +44,7 @@ func TestRejectedBatchCountsAllItsEvents(t *testing.T) {
 			counts{" not_cloudevent: specversion": 1, " not_cloudevent": 2}},
 		"a value that is no object":     {array(valid(2), "null"), "event 3: not_cloudevent", counts{" not_cloudevent": 3}},
 		"a repeated key":                {array(valid(2), repeatedKey, valid(2)), "event 3: malformed", counts{" malformed": 5}},
+		"a value that is no JSON":       {array(valid(2), `{"specversion":"1.0","x":NaN}`, valid(2)), "event 3: malformed", counts{" malformed": 5}},
 		"a truncated line":              {lines(customEvent, customEvent[:40], customEvent), "event 2: malformed", counts{" malformed": 3}},
 		"a truncated first line":        {lines(customEvent[:40], customEvent, customEvent), "event 1: malformed", counts{" malformed": 3}},
 		"a truncated array":             {"[" + valid(3) + `,{"id`, "event 4: malformed", counts{" malformed": 4}},
