@@ -190,9 +190,6 @@ func StartWithOptions(ctx context.Context, opts *server.Options, log *slog.Logge
 
 // run starts a NATS server and shuts it down again if it does not become ready.
 func (e *Server) run(ctx context.Context, opts *server.Options) error {
-	if err := repairChecksums(opts.StoreDir); err != nil {
-		return err
-	}
 	s, err := server.NewServer(opts)
 	if err != nil {
 		return fmt.Errorf("failed to start embedded NATS server: %w", err)

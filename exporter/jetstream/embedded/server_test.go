@@ -165,23 +165,51 @@ func TestOldStreamsGetAtomicPublish(t *testing.T) {
 	require.Equal(t, before, after)
 }
 
-// A server that is killed while creating or updating a stream leaves a missing or outdated metadata
-// checksum. The next server must still find the stream and its messages.
-func TestStreamSurvivesMissingOrStaleChecksum(t *testing.T) {
+// A server that is killed while it updates a stream can leave the new checksum beside the old metadata.
+func TestInterruptedUpdateOfAStreamIsFinished(t *testing.T) {
+	t.Parallel()
+	c := Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true}
+	meta := filepath.Join(c.StoreDir, "jetstream", "$G", "streams", streamName, "meta.inf")
+	e, err := Start(t.Context(), c)
+	require.NoError(t, err)
+	nc := dial(t, e.URL())
+	create(t, nc)
+	_, err = api(t, nc).Publish(t.Context(), "bot.events.x", []byte("{}"))
+	require.NoError(t, err)
+	oldMeta := testutil.ReadText(t, meta)
+	stream, err := api(t, nc).Stream(t.Context(), streamName)
+	require.NoError(t, err)
+	edited := stream.CachedInfo().Config
+	edited.MaxAge = 30 * 24 * time.Hour
+	_, err = api(t, nc).UpdateStream(t.Context(), edited)
+	require.NoError(t, err)
+	require.NoError(t, e.Close())
+	require.NoError(t, os.Rename(meta, meta+".new"))
+	require.NoError(t, os.WriteFile(meta, []byte(oldMeta), 0o600))
+
+	e, err = Start(t.Context(), c)
+	require.NoError(t, err)
+	defer e.Close()
+	stream, err = api(t, dial(t, e.URL())).Stream(t.Context(), streamName)
+	require.NoError(t, err)
+	require.Equal(t, edited.MaxAge, stream.CachedInfo().Config.MaxAge)
+	require.EqualValues(t, 1, stream.CachedInfo().State.Msgs)
+}
+
+// The server of release 0.12.0 could leave a missing or outdated checksum when it was killed.
+func TestStreamWithoutAValidChecksumKeepsItsMessagesWhenItIsCreatedAgain(t *testing.T) {
 	t.Parallel()
 	c := Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true}
 	sum := filepath.Join(c.StoreDir, "jetstream", "$G", "streams", streamName, "meta.sum")
 	for i, leave := range []func() error{
-		func() error { return nil },
 		func() error { return os.Remove(sum) },
 		func() error { return os.WriteFile(sum, []byte("0123456789abcdef"), 0o600) },
+		func() error { return nil },
 	} {
 		e, err := Start(t.Context(), c)
 		require.NoError(t, err)
 		nc := dial(t, e.URL())
-		if i == 0 {
-			create(t, nc)
-		}
+		create(t, nc)
 		_, err = api(t, nc).Publish(t.Context(), "bot.events.x", []byte("{}"))
 		require.NoError(t, err)
 		stream, err := api(t, nc).Stream(t.Context(), streamName)
