@@ -31,9 +31,7 @@ type AnalysisFlags struct {
 	files   []string
 	format  string
 	formats []string
-
-	keepsDefault []string
-	parsed       []*kingpin.ParseElement // the command line
+	parsed  []*kingpin.ParseElement // the command line
 }
 
 // AnalysisCommand describes what differs between the commands that have AnalysisFlags.
@@ -42,9 +40,6 @@ type AnalysisCommand struct {
 	File, Output     string   // help texts, if the usual ones do not fit
 	Formats          []string // the first is the default
 	Segment          bool     // whether the command has the --segment filter
-	// KeepsDefault lists endings of the --output file that name a format but do not select it. The manual says that such
-	// files get the default format.
-	KeepsDefault []string
 	// Envars lists the flags that an environment variable can set. Commands share their variables,
 	// so a variable that is meant for one command, such as BOT_EXPORTER_FORMAT=html, must not begin
 	// to affect another command when it gains the flag.
@@ -58,7 +53,7 @@ const InputFileHelp = "File with events or a chat log. Events are JSON objects, 
 // AddAnalysisFlags adds the shared flags and the file argument to a command. Add any other argument
 // first.
 func AddAnalysisFlags(cmd *kingpin.CmdClause, c AnalysisCommand) *AnalysisFlags {
-	f := &AnalysisFlags{formats: c.Formats, keepsDefault: c.KeepsDefault}
+	f := &AnalysisFlags{formats: c.Formats}
 	cmd.Action(func(line *kingpin.ParseContext) error {
 		f.parsed = line.Elements
 		return nil
@@ -144,14 +139,7 @@ func (f *AnalysisFlags) Format(warn WarnFunc) string {
 		ext = "html"
 	}
 	if slices.Contains(f.formats, ext) {
-		kept := func(end string) bool {
-			return strings.HasSuffix(name, end) || strings.HasSuffix(strings.ToLower(f.Output), end)
-		}
-		if ext == f.formats[0] || !slices.ContainsFunc(f.keepsDefault, kept) {
-			return ext
-		}
-		warn(fmt.Sprintf("writing %s output to %s, because --format is not set; to write %s, add --format=%[3]s", f.formats[0], f.Output, ext))
-		return f.formats[0]
+		return ext
 	}
 	remedy := "to choose a format, set --format to one of: " + strings.Join(f.formats, ", ")
 	stem := strings.TrimSuffix(f.Output, filepath.Ext(f.Output))

@@ -12,7 +12,7 @@ import (
 
 func addReportFlags(c FlagSet) *AnalysisFlags {
 	return AddAnalysisFlags(c.(*kingpin.CmdClause), AnalysisCommand{
-		Formats: []string{"table", "csv", "json", "html"}, KeepsDefault: []string{".json", ".html.gz", ".table"}, Segment: true,
+		Formats: []string{"table", "csv", "json", "html"}, Segment: true,
 		Envars: []string{"bot"},
 	})
 }
@@ -74,11 +74,10 @@ func TestFormatFollowsTheExtensionOfTheOutput(t *testing.T) {
 	}
 	for output, want := range map[string]string{
 		"-": "table", "a.txt": "table", "a.table": "table", "A.CSV": "csv", "a.csv.gz": "csv", "a.csv.zst": "csv", "a.htm": "html",
+		"a.json.gz": "json", "a.HTML.zst": "html",
 	} {
 		check(output, want)
 	}
-	check("a.json.gz", "table", "writing table output to a.json.gz, because --format is not set; to write json, add --format=json")
-	check("a.HTML.gz", "table", "writing table output to a.HTML.gz, because --format is not set; to write html, add --format=html")
 	for extensions, remedy := range map[string]string{
 		"xlsx xls ods":     "for a spreadsheet, use --output=a.csv",
 		"pdf docx doc odt": "for a page that a browser can print, use --output=a.html",

@@ -31,11 +31,11 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 		From: "Include only chats that started at or after this time. " + report.TimeHelp,
 		To:   "Include only chats that started up to this time. " + inputflags.ToHelp,
 		Format: "Output format. \"csv\" is standard CSV. \"excel\" is a tab-separated variant that Excel opens correctly with any " +
-			"regional settings. \"json\" is an array with one object per chat. The default is csv, whatever the name of the --output file.",
-		KeepsDefault: []string{".json", ".excel"},
-		Formats:      []string{"csv", "excel", "json"},
-		Segment:      true,
-		Envars:       []string{"events", "from", "to", "bot", "channel", "format", "output"},
+			"regional settings. \"json\" is an array with one object per chat. By default, the format follows the file extension of " +
+			"--output, or is csv.",
+		Formats: []string{"csv", "excel", "json"},
+		Segment: true,
+		Envars:  []string{"events", "from", "to", "bot", "channel", "format", "output"},
 	})
 	feedbackFlag := cmd.Flag("feedback", "Include only closed chats with this mix of thumbs up and thumbs down: "+
 		strings.Join(report.FeedbackTypes, ", ")+". Separate several types with commas or repeat the flag.").

@@ -43,10 +43,9 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 			report.TimeHelp,
 		To: "End of the period. Defaults to now. Requires --from, except for a chat log. " + inputflags.ToHelp,
 		Format: "Output format: table, csv, json or html. The HTML report is a single file with charts that you can email or print. By " +
-			"default, the format follows the file extension of --output, or is table if the extension is .zst or is not a known format.",
-		Formats:      []string{"table", "csv", "json", "html"},
-		KeepsDefault: []string{".zst"},
-		Envars:       []string{"events", "from", "to", "format", "output"},
+			"default, the format follows the file extension of --output, or is table.",
+		Formats: []string{"table", "csv", "json", "html"},
+		Envars:  []string{"events", "from", "to", "format", "output"},
 	})
 	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
 		in, err := flags.NewEvents(std, "bot-exporter report")
