@@ -6,13 +6,13 @@ import (
 	"fmt"
 
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
-	v2 "github.com/grafana/grafana-foundation-sdk/go/dashboardv2beta1"
+	v2 "github.com/grafana/grafana-foundation-sdk/go/dashboardv2"
 	"github.com/grafana/grafana-foundation-sdk/go/datasource"
 	"github.com/grafana/grafana-foundation-sdk/go/prometheus"
 	"github.com/grafana/grafana-foundation-sdk/go/resource"
 )
 
-// manifest converts a classic dashboard to a resource in Grafana's v2beta1 schema, for tools that
+// manifest converts a classic dashboard to a resource in Grafana's v2 schema, for tools that
 // manage dashboards as Kubernetes-style resources. Converting ensures that both versions of a
 // dashboard have the same content.
 func manifest(d *classic) (resource.Manifest, error) {
@@ -70,7 +70,7 @@ func manifest(d *classic) (resource.Manifest, error) {
 	}
 	spec.Layout.RowsLayoutKind = layout
 	return resource.Manifest{
-		ApiVersion: resource.DashboardV2Beta1, Kind: resource.DashboardKind, Metadata: resource.Metadata{Name: *d.Uid}, Spec: spec,
+		ApiVersion: v2.DashboardAPIVersion, Kind: resource.DashboardKind, Metadata: resource.Metadata{Name: *d.Uid}, Spec: spec,
 	}, errors.Join(errs...)
 }
 
@@ -119,8 +119,10 @@ func panelV2(p *dashboard.Panel) (*v2.PanelKind, error) {
 		data.Queries = append(data.Queries, *q)
 	}
 	for _, t := range p.Transformations {
-		data.Transformations = append(data.Transformations,
-			v2.TransformationKind{Kind: t.Id, Spec: v2.DataTransformerConfig{Id: t.Id, Options: t.Options}})
+		transformation := v2.NewTransformationKind()
+		transformation.Group = t.Id
+		transformation.Spec.Options = t.Options
+		data.Transformations = append(data.Transformations, *transformation)
 	}
 	data.QueryOptions.Interval = p.Interval
 	data.QueryOptions.TimeFrom = p.TimeFrom
@@ -134,7 +136,7 @@ func panelV2(p *dashboard.Panel) (*v2.PanelKind, error) {
 func queryV2(spec any) v2.DataQueryKind {
 	q := v2.NewDataQueryKind()
 	q.Group = *promDatasource.Type
-	q.Datasource = &v2.Dashboardv2beta1DataQueryKindDatasource{Name: promDatasource.Uid}
+	q.Datasource = &v2.Dashboardv2DataQueryKindDatasource{Name: promDatasource.Uid}
 	q.Spec = spec
 	return *q
 }

@@ -141,7 +141,7 @@ func toClassicPanel(spec any) object {
 		targets = append(targets, target)
 	}
 	for _, c := range jsonList(jsonPath(data, "transformations")) {
-		changes = append(changes, pickNonZero(jsonPath(c, "spec"), "id", "options"))
+		changes = append(changes, object{"id": jsonPath(c, "group"), "options": jsonPath(c, "spec", "options")})
 	}
 	if p["targets"] = targets; len(changes) > 0 {
 		p["transformations"] = changes

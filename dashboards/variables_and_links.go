@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
-	v2 "github.com/grafana/grafana-foundation-sdk/go/dashboardv2beta1"
+	v2 "github.com/grafana/grafana-foundation-sdk/go/dashboardv2"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
