@@ -113,7 +113,7 @@ func TestTypeScriptSnippetPublishesEvents(t *testing.T) {
 	require.NoError(t, os.WriteFile(dir+"/package.json", []byte(`{"type": "module"}`), 0o600))
 	ctx, cancel := context.WithTimeout(t.Context(), npmTimeout)
 	defer cancel()
-	install := exec.CommandContext(ctx, "npm", "install", "--no-audit", "--no-fund", "nats@2", "cloudevents@10", "typescript@7", "@types/node@26")
+	install := exec.CommandContext(ctx, "npm", "install", "--no-audit", "--no-fund", "@nats-io/transport-node@3", "@nats-io/jetstream@3", "cloudevents@10", "typescript@7", "@types/node@26")
 	install.Dir = dir
 	install.WaitDelay = time.Second // Children of a killed npm may keep its output open.
 	if out, err := install.CombinedOutput(); err != nil {
