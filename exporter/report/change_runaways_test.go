@@ -33,10 +33,13 @@ func TestRunawayChatIsNoFindingButOutagesAre(t *testing.T) {
 		onDay   calls // of the other chats on the last day
 		runaway int   // the failures of a further chat on that day
 		days    int   // on how many earlier days such a chat occurs too
+		before  int   // the failures of a further chat in the previous week
 		want    []string
 	}{
 		"one runaway chat":               {chats: 24, onDay: calls{good: 5}, runaway: 300},
 		"a runaway chat on each day":     {chats: 6, onDay: calls{good: 5}, runaway: 12, days: 6, want: all},
+		"a runaway chat a week earlier":  {chats: 24, onDay: calls{good: 5}, before: 300},
+		"a rise after a runaway chat":    {chats: 24, onDay: calls{good: 3, failed: 2}, before: 300, want: all},
 		"all chats fail":                 {chats: 24, onDay: calls{failed: 5}, want: all},
 		"all chats fail in a loop":       {chats: 24, onDay: calls{failed: 60}, want: all},
 		"all chats succeed after a loop": {chats: 24, onDay: calls{good: 5, failed: 15}, want: all},
@@ -63,6 +66,9 @@ func TestRunawayChatIsNoFindingButOutagesAre(t *testing.T) {
 				if at.Day() >= 15-c.days && at.Day() <= 15 && at.Hour() == 12 && c.runaway > 0 {
 					add(at.Add(10*time.Minute), calls{failed: c.runaway})
 				}
+				if at.Day() == 5 && at.Hour() == 12 && c.before > 0 {
+					add(at.Add(10*time.Minute), calls{failed: c.before})
+				}
 			}
 			var events *Events
 			l.report(t, func(e *Events, _ *Options) { events = e })
@@ -76,6 +82,8 @@ func TestRunawayChatIsNoFindingButOutagesAre(t *testing.T) {
 					}
 				}
 				assert.ElementsMatch(t, c.want, got, "%T", source)
+				assert.Empty(t, r.findings.better.changes, "%T", source)
+				assert.Empty(t, r.findings.recoveryNote, "%T", source)
 				if c.want == nil {
 					assert.Contains(t, render(t, r.HTML), runawayNote, "%T", source)
 				}

@@ -182,6 +182,26 @@ func TestCurrentOutcomesAreUnknownOnlyForTheChannelWhoseChatsAreOpen(t *testing.
 	requireValues(t, &Report{Sheet: *sheet}, map[string]string{"Containment rate|shop|email": "", "Containment rate|shop|web": "0.5"})
 }
 
+func TestSeveralRoutersTogetherHaveAContainmentRate(t *testing.T) {
+	var l chatLog
+	for i := range 50 {
+		at, user := logStart.Add(time.Duration(i)*time.Minute), strconv.Itoa(i)
+		l.exchange(at, "menu", user, event.Event{Kind: event.ChatEnded, Transferred: true})
+		l.exchange(at, "router", user, event.Event{Kind: event.ChatEnded, Transferred: i%5 != 0})
+	}
+	requireValues(t, mustMake(t, eventsOfOneDay(l), Options{Period: daysOfLog(0, 0)}), map[string]string{"Containment rate": "1"})
+}
+
+// eventsOfOneDay returns a source that applies the events as they are, and ends after the log's first day.
+func eventsOfOneDay(l chatLog) *Events {
+	return &Events{Config: collectors.Defaults(), Run: func(_ context.Context, set *collectors.Set) (time.Time, error) {
+		for _, e := range l {
+			set.Apply(e.Time, &e, nil)
+		}
+		return logStart.AddDate(0, 0, 1), nil
+	}}
+}
+
 func TestRouterHasNoContainmentRateButItsFailuresCountInTheTotal(t *testing.T) {
 	var l chatLog
 	for i := range 50 {
@@ -193,12 +213,7 @@ func TestRouterHasNoContainmentRateButItsFailuresCountInTheTotal(t *testing.T) {
 		l.exchange(at, "router", user, event.Event{Kind: event.ChatEnded, Transferred: true})
 		l.exchange(at, "billing", user, event.Event{Kind: event.ChatEnded})
 	}
-	events := &Events{Config: collectors.Defaults(), Run: func(_ context.Context, set *collectors.Set) (time.Time, error) {
-		for _, e := range l {
-			set.Apply(e.Time, &e, nil)
-		}
-		return logStart.AddDate(0, 0, 1), nil
-	}}
+	events := eventsOfOneDay(l)
 	for bot, want := range map[string]string{"": "0.9", "billing": "1", "router": ""} {
 		requireValues(t, mustMake(t, events, Options{Period: daysOfLog(0, 0), Bot: bot}), map[string]string{"Containment rate": want})
 	}
