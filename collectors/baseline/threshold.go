@@ -120,6 +120,17 @@ func (p *Profile) isImplausible(f *forecast) bool {
 	return all.rate() > plausible && (wasClear || isClear(all, 4))
 }
 
+// AboveOnlyByChance exempts a subject whose rate over the last day meets the threshold, if chance decides on which side of the
+// threshold the rule's window is. A window at night has few chats, so it would often exceed a threshold that is near the usual rate.
+func AboveOnlyByChance(p *Profile, t *Threshold) bool {
+	const standardErrors, minSize = 2, 30
+	window := p.latest(t.Window)
+	if window.size < minSize || p.latest(hoursPerDay*time.Hour).rate() >= t.Value {
+		return false
+	}
+	return math.Abs(window.rate()-t.Value) < standardErrors*math.Sqrt(variance(t.Value)/window.size)
+}
+
 // TooFewRatings exempts a subject in its first week if chance decides on which side of the threshold its average is.
 func TooFewRatings(p *Profile, t *Threshold) bool {
 	const spread = 3 // about two standard deviations of a single rating

@@ -275,6 +275,38 @@ func TestHealthyEmailBotIsQuietFromItsFirstDay(t *testing.T) {
 	}
 }
 
+// The default threshold is 30%, which the few chats of a night often exceed if the usual rate is a little lower.
+func TestAbandonmentNearTheThresholdIsQuietAndHidesNoFailure(t *testing.T) {
+	m := monitoring{rules: loadRules(t, "Abandoned", ""), scrapeInterval: 4, evaluationInterval: 4}
+	for name, c := range map[string]struct {
+		before, after float64
+		within        int
+	}{
+		"healthy":             {0.25, 0.25, never},
+		"total failure":       {0.25, 1, 2 * hour},
+		"above the threshold": {0.25, 0.4, day},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			abandons := func(share float64) change {
+				return func(w *world) { w.handovers, w.fallbacks, w.unanswered = 0, 0, share }
+			}
+			watched := period{outage.from - 7*day, outage.until}
+			history := m.scrapeFullBot(newRandom(13, 0), 1000, period{0, outage.until}, with(abandons(c.before), during(outage, abandons(c.after))))
+			delay := never
+			for _, a := range m.evaluate(t, history, watched).Alerts() {
+				delay = min(delay, minuteOf(a.From)-outage.from)
+			}
+			if c.within == never {
+				assert.Equal(t, never, delay)
+				return
+			}
+			t.Log("minutes until the alert:", delay)
+			assert.True(t, lasting(0, c.within).contains(delay), delay)
+		})
+	}
+}
+
 // BotSilent needs an earlier response, so only the abandoned chats show this failure.
 func TestEmailBotThatIsDeadFromItsFirstDayAlerts(t *testing.T) {
 	m := monitoring{rules: loadRules(t, "Abandoned", ""), scrapeInterval: 4, evaluationInterval: 4}
