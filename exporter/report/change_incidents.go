@@ -134,7 +134,7 @@ func (s *incidentSearch) candidates() (list []stepRange) {
 }
 
 // trim removes the steps at both ends that may be noise. The milder a step is compared with the most significant step, the more
-// evidence it needs.
+// evidence it needs. A mild step is noise too if an almost usual step separates it from the severe steps.
 func (s *incidentSearch) trim(steps stepRange) stepRange {
 	var peak observation
 	var peakShift, peakDeviations float64
@@ -146,15 +146,26 @@ func (s *incidentSearch) trim(steps stepRange) stepRange {
 		}
 	}
 	trimmed := stepRange{first: steps.end - 1}
+	firstMild := steps.end // of the clearly worse steps that lead up to the current step
+	followsSevere := false // whether no almost usual step has followed the last severe step
 	for i := steps.first; i < steps.end; i++ {
 		if s.isUsualDayOff(i, steps.first) && s.direction*s.rise(peak, s.spans[i]) >= outlierDeviations {
 			continue
 		}
 		shift, deviations := s.compareStep(i, steps.first)
-		isClear := shift >= peakShift/4 && deviations >= clearlyWorse
-		if shift >= peakShift/2 || isClear || deviations >= min(beyondDoubt, peakDeviations) {
-			trimmed.first = min(trimmed.first, i)
+		switch {
+		case shift >= peakShift/2 || deviations >= min(beyondDoubt, peakDeviations):
+			trimmed.first = min(trimmed.first, firstMild, i)
 			trimmed.end = i + 1
+			followsSevere = true
+		case shift < peakShift/8:
+			firstMild = steps.end
+			followsSevere = false
+		case shift >= peakShift/4 && deviations >= clearlyWorse:
+			firstMild = min(firstMild, i)
+			if followsSevere {
+				trimmed.end = i + 1
+			}
 		}
 	}
 	return trimmed
