@@ -241,12 +241,6 @@ func (t *State) assignOpenChats() {
 		a, b := t.chats.At(i), t.chats.At(j)
 		return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.session, b.session))
 	})
-	for _, i := range open { // an index may be left over if the state was once rolled back
-		if p, ok := t.users.persons.Get(t.chats.At(i).user); ok && p.lastChat != 0 {
-			stored, _ := t.users.persons.Put(t.chats.At(i).user)
-			stored.lastChat = 0
-		}
-	}
 	for _, i := range open {
 		t.assignPerson(i, t.chats.At(i).user, t.chats.At(i).last)
 	}

@@ -85,7 +85,7 @@ func (t *State) assignPerson(i uint32, user table.Key, at int64) Outcome {
 		}
 		return 0
 	}
-	// The index can be stale in a state that was once rolled back to a release up to 0.4.0, which did not maintain it.
+	// A person without a chat has the index 0, which can belong to another person's chat.
 	if j := previous.index(); j != i && t.chats.Allocated(j) && t.contactOf(j).person == user {
 		stored, _ := t.contacts.Put(t.contactKey(j))
 		*stored = contact{nextStart: start}
