@@ -147,7 +147,7 @@ func (p *packager) buildArchive(cfg config.Archive) error {
 		return err
 	}
 	return p.write(name+"."+cfg.Formats[0], func(f *os.File) error {
-		a, err := archive.New(f, cfg.Formats[0])
+		a, err := archive.New(f, cfg.Formats[0], cfg)
 		if err != nil {
 			return err
 		}

@@ -1,5 +1,5 @@
 // Command kustomize prints the same output as "kubectl kustomize". It uses the same library, which
-// is already a dependency of Helm.
+// is already a dependency of Helm, and must keep the version that Helm requires.
 package main
 
 import (
