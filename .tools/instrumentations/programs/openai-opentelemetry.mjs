@@ -6,6 +6,6 @@ import {useOpenAI} from '../shared/openai.mjs'
 
 registerInstrumentations({instrumentations: [new OpenAIInstrumentation()]})
 const require = createRequire(import.meta.url)
-const {OpenAI} = createRequire(require.resolve('@langchain/openai'))('openai') // version 6: it does not see 7 yet
+const {OpenAI} = createRequire(require.resolve('langchain-with-openai6'))('openai') // version 6: it does not see 7 yet
 await useOpenAI(new OpenAI())
 await provider.shutdown()
