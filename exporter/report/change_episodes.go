@@ -9,7 +9,7 @@ import (
 type episode struct {
 	changes []*change // the most significant first
 	lead    *change   // the first change, or the change that it follows
-	steps   stepRange // covers the changes that do not follow another
+	steps   stepRange // covers the changes that do not follow another, apart from an unclear start
 }
 
 // episodes groups the changes, and keeps their order otherwise. Each change is compared only with the lead of an
@@ -28,9 +28,26 @@ func (t *timeline) episodes(changes []change) (list []episode) {
 		}
 		e := &list[at]
 		e.changes = append(e.changes, c)
-		e.steps = stepRange{min(e.steps.first, dated.steps.first), max(e.steps.end, dated.steps.end)}
+		if dated.clearlyBeganBefore(e.steps.first) {
+			e.steps.first = dated.steps.first
+		}
+		e.steps.end = max(e.steps.end, dated.steps.end)
 	}
 	return list
+}
+
+// clearlyBeganBefore reports whether a change began before a step. The first steps of an incident of a rate or score can be noise,
+// which must not move the start of a more significant change.
+func (c *change) clearlyBeganBefore(step int) bool {
+	if c.steps.first >= step {
+		return false
+	}
+	s := c.series
+	if c.when == "" || s.isTraffic() {
+		return true
+	}
+	earlier := sumOf(s.spans[c.steps.first:step])
+	return math.Abs(s.rise(earlier, c.before)) >= clearlyWorse
 }
 
 // follows reports whether a change has no exact time of its own, and is probably an effect of an incident.

@@ -24,6 +24,7 @@ func changeOnDays(bot, kpi string, first, last int) change {
 	c := changeOfWeek(bot, kpi)
 	c.steps = steps
 	c.when = week.describe(steps)
+	c.before = observation{sum: 100, cases: 1000, days: 1}
 	return c
 }
 
@@ -178,6 +179,16 @@ func TestRowKeepsItsOwnDateIfTheHeadingWouldHideTheChange(t *testing.T) {
 	entry := incidentsOfWeek(htmlpage.Controls{}, nil, changeOnDays("shop", "A", 17, 20), brief)[0].Entries[1]
 	assert.True(t, entry.HasOwnTime)
 	assert.Equal(t, "40.0% on Thursday, 17 December", entry.Value+" "+entry.When)
+}
+
+func TestLesserChangeMovesTheStartOfAnIncidentOnlyIfItClearlyBeganEarlier(t *testing.T) {
+	for usualFailures, want := range map[float64]string{100: "from 16 to 20 December", 140: "from 17 to 20 December"} {
+		lesser := changeOnDays("shop", "B", 16, 20) // Each day has 150 failures.
+		lesser.before = observation{sum: usualFailures, cases: 1000, days: 1}
+		incidents := incidentsOfWeek(htmlpage.Controls{}, nil, changeOnDays("shop", "A", 17, 20), lesser)
+		require.Len(t, incidents, 1)
+		assert.Equal(t, want, incidents[0].When)
+	}
 }
 
 func TestIncidentNamesTheReleasesAtItsStart(t *testing.T) {
