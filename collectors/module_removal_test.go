@@ -23,7 +23,7 @@ var deleteChecks = [][]string{{"vet", "./..."}, {"run", "./cmd/bot-dashboards", 
 // in moduleTables.
 var (
 	moduleLists  = []string{"collectors/collectors.go", "dashboards/dashboards.go"}
-	moduleTables = []string{"dashboards/rules/alert_kpis.go", "dashboards/rules/record_modules.go"}
+	moduleTables = []string{"dashboards/rules/alert_kpis.go", "dashboards/rules/alert_events_missing.go", "dashboards/rules/record_modules.go"}
 )
 
 // TestDelete checks that a KPI module can be removed cleanly. It copies the repository without the

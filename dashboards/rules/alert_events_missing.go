@@ -1,21 +1,37 @@
 package rules
 
-import "github.com/bot-exporter/bot-exporter/collectors/baseline"
+import (
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+)
 
-// missingEvents describes each baseline of events that can stop arriving. The impact says what users experience.
-var missingEvents = map[string]struct{ problem, impact string }{
-	"acceptances": {
-		"hardly any handovers have been accepted",
-		"Users who ask for a human agent are probably waiting in vain.",
-	},
-	"ratings": {
-		"hardly any CSAT ratings have arrived",
-		"Users can still chat, but they may not get the survey, or their ratings are lost.",
-	},
-	"llm_calls": {
-		"hardly any LLM calls have been reported",
-		"Users may be getting answers without the LLM. If the answers are normal, only its errors and costs go unreported.",
-	},
+// missingEvent describes a baseline of events that can stop arriving.
+type missingEvent struct {
+	problem string
+	impact  string // what users experience
+	// mute removes the times at which the events are not due. It is nil for events that follow the number of chats.
+	mute func(incidentAlert, selection, promql.Expr) promql.Expr
+}
+
+// missingEvents returns the descriptions by the name of their baseline.
+func missingEvents() map[string]missingEvent {
+	return map[string]missingEvent{
+		// Handover
+		"acceptances": {
+			problem: "hardly any handovers have been accepted",
+			impact:  "Users who ask for a human agent are probably waiting in vain.",
+			mute:    incidentAlert.unlessDeskIsOnHoliday,
+		},
+
+		"ratings": {
+			problem: "hardly any CSAT ratings have arrived",
+			impact:  "Users can still chat, but they may not get the survey, or their ratings are lost.",
+		},
+		"llm_calls": {
+			problem: "hardly any LLM calls have been reported",
+			impact:  "Users may be getting answers without the LLM. If the answers are normal, only its errors and costs go unreported.",
+		},
+	}
 }
 
 // eventsMissing adds the rules for BotEventsMissing, each to the module of its events.
@@ -25,11 +41,11 @@ func (sel selection) eventsMissing(Common) {
 			if !b.Presence {
 				continue
 			}
-			missing := missingEvents[b.Name]
+			missing := missingEvents()[b.Name]
 			incident := incidentAlert{baseline: b, test: baseline.Collapse, prefix: botChannelPrefix, problem: missing.problem}
 			a := incident.rule(sel, Alert{Meaning: "Events that usually follow the bot's chats have stopped."})
-			if b.Queue { // only a help desk closes, and the other events follow the number of chats
-				a.Expr = incident.unlessDeskIsOnHoliday(sel, a.Expr)
+			if missing.mute != nil {
+				a.Expr = missing.mute(incident, sel, a.Expr)
 			}
 			a.Description = missing.impact
 			a.Suffix = m.Name

@@ -56,7 +56,7 @@ func TestAnswerToARequestFromBeforeAChangeIsRecounted(t *testing.T) {
 	}
 	fresh := b.serve(t.TempDir(), right)
 	require.Equal(t, daysFrom(0, 6), matchingDays(fresh.days(), e.days()), "later days have the rolling counts of the known users")
-	require.Equal(t, 1.0, e.total(collectors.HandoverLate.Name))
+	require.Equal(t, 1.0, e.total("bot_handover_late_total"))
 	require.Equal(t, []int{4, 6, 8}, repeatedOn)
 }
 
