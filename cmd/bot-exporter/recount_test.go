@@ -168,13 +168,13 @@ func mappedInstallations(t *testing.T, layout string) (list []*installation) {
 // partitionInstallations returns the exporters of two partitions.
 func partitionInstallations(t *testing.T) (list []*installation) {
 	n := startTeamNATS(t)
-	start := today.UTC().AddDate(0, 0, -recountedDays-1)
+	midnight := today.UTC().Truncate(oneDay)
 	subjectOf := func(e *event.Event, key string) (string, int) {
 		index := partition.Of(2, e.Bot, e.Channel, key)
 		return fmt.Sprintf("bot.p.%d.%s.%s.%s", index, e.Bot, e.Channel, key), index
 	}
 	messages := map[int][]embedded.Message{}
-	for at, e := range simulate.New(simulate.Config{Seed: 1, Start: start, ChatsPerHour: 4}).Until(today.Add(-time.Hour)) {
+	for at, e := range simulateUntil(simulate.Config{Seed: 1, ChatsPerHour: 4}, recountedDays+1, midnight) {
 		subject, index := subjectOf(e, fmt.Sprintf("k%x", e.Chat))
 		messages[index] = append(messages[index], embedded.Message{Subject: subject, Stored: at, Data: e.AppendJSON(nil, "")})
 	}

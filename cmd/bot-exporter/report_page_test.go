@@ -19,11 +19,10 @@ import (
 // Periods end at a whole second. The end is never on a step of the history, because the page would then read the history
 // instead of replaying the stream.
 func (d *serverProcess) untilNow() string {
-	end := time.Now().Add(time.Second).Truncate(time.Second)
+	end := d.NextSecond()
 	if end.Equal(end.Truncate(history.Resolution)) {
-		end = end.Add(time.Second)
+		end = d.NextSecond()
 	}
-	d.Until("the next second begins", func() bool { return time.Now().After(end) })
 	return end.UTC().Format(time.RFC3339)
 }
 

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/csv"
 	"fmt"
+	"iter"
 	"maps"
 	"math"
 	"net/http"
@@ -19,6 +20,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -83,13 +85,28 @@ func parseReportCSV(t *testing.T, text string) map[string]float64 {
 	return values
 }
 
+// simulateUntil yields the events of whole days, moved so that the last day ends at the given time. Apart from their times, the
+// events are the same in every run.
+func simulateUntil(c simulate.Config, days int, end time.Time) iter.Seq2[time.Time, *event.Event] {
+	c.Start = time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
+	simulatedEnd := c.Start.AddDate(0, 0, days)
+	shift := end.Sub(simulatedEnd)
+	return func(yield func(time.Time, *event.Event) bool) {
+		for at, e := range simulate.New(c).Until(simulatedEnd) {
+			moved := *e
+			moved.Time += int64(shift)
+			if !yield(at.Add(shift), &moved) {
+				return
+			}
+		}
+	}
+}
+
 // writeLastDay writes a file with simulated events of the last 24 hours and returns its path.
 func writeLastDay(t *testing.T) string {
 	t.Helper()
-	now := time.Now()
-	sim := simulate.New(simulate.Config{Seed: 9, Start: now.AddDate(0, 0, -1), ChatsPerHour: 60})
 	var lines []byte
-	for at, e := sim.Next(); at.Before(now); at, e = sim.Next() {
+	for at, e := range simulateUntil(simulate.Config{Seed: 9, ChatsPerHour: 60}, 1, time.Now()) {
 		lines = append(simulate.AppendLine(lines, at, e, ""), '\n')
 	}
 	return testutil.TempFile(t, "events.ndjson", string(lines))

@@ -10,7 +10,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -45,9 +44,7 @@ func TestSuggestedCommandsCountLikeTheExporter(t *testing.T) {
 		_, page = d.Get("/")
 		return strings.Contains(page, `"Chats">4<`)
 	})
-
-	counted := time.Now().Unix()
-	d.Until("the next second begins, because a report ends at a whole second", func() bool { return time.Now().Unix() > counted })
+	d.NextSecond() // A report ends at a whole second.
 
 	dir := t.TempDir()
 	t.Chdir(dir)

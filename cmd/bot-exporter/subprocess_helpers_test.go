@@ -76,24 +76,20 @@ func (d *serverProcess) waitForSequence(seq uint64) {
 }
 
 // kpis returns the KPI lines of a scrape. It omits the exporter's own metrics and the gauges of the
-// oldest waiting handover and of silences, which change with the wall clock.
+// oldest waiting handover, of silences and of the month's cost, which change with the wall clock.
 func (d *serverProcess) kpis() string {
 	_, text := d.Get("/metrics")
 	var b strings.Builder
 	for line := range strings.Lines(text) {
 		name := strings.TrimPrefix(strings.TrimPrefix(line, "# HELP "), "# TYPE ")
-		followsClock := strings.Contains(name, "_oldest_") || strings.HasPrefix(name, "bot_silence_")
-		mayReset := monthMayEnd && strings.HasPrefix(name, "bot_llm_month_")
+		followsClock := strings.Contains(name, "_oldest_") || strings.HasPrefix(name, "bot_silence_") || strings.HasPrefix(name, "bot_llm_month_")
 		isOutsideState := strings.HasPrefix(name, "bot_exporter_") || strings.HasPrefix(name, "bot_incident_cause_info")
-		if strings.HasPrefix(name, "bot_") && !isOutsideState && !followsClock && !mayReset {
+		if strings.HasPrefix(name, "bot_") && !isOutsideState && !followsClock {
 			b.WriteString(line)
 		}
 	}
 	return b.String()
 }
-
-// monthMayEnd reports whether a month can end in UTC before the tests time out.
-var monthMayEnd = time.Now().UTC().Month() != time.Now().UTC().Add(time.Hour).Month()
 
 // startBroker starts a NATS server with an empty event stream.
 func startBroker(t *testing.T) (url string, nc *nats.Conn) {

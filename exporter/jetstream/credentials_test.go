@@ -253,10 +253,22 @@ func TestExpiredJWTIsReplacedFromFile(t *testing.T) {
 	other := dial(t, Config{URLs: []string{n.URL()}, CredentialsFile: writeFile(t, "other.creds", o.credentials(time.Time{}))})
 	create(t, other)
 	publish(t, other, 0, 10)
-	// The first JWT expires after 10 s, which leaves enough time to connect with it.
-	file := writeFile(t, "exporter.creds", o.credentials(time.Now().Add(10*time.Second)))
-	var w watcher
-	nc := dial(t, Config{URLs: []string{n.URL()}, CredentialsFile: file, Observer: w.observer()})
+	var w *watcher
+	var nc *nats.Conn
+	var file string
+	for lifetime := 2 * time.Second; ; lifetime *= 2 { // On a busy machine, the JWT can expire before the client connects.
+		w = new(watcher)
+		file = writeFile(t, "exporter.creds", o.credentials(time.Now().Add(lifetime)))
+		var err error
+		nc, err = Connect(t.Context(), Config{URLs: []string{n.URL()}, CredentialsFile: file, Observer: w.observer()})
+		require.NoError(t, err)
+		t.Cleanup(nc.Close)
+		if nc.IsConnected() {
+			break
+		}
+		nc.Close()
+		require.Less(t, lifetime, testTimeout, "%v", w.get().failed)
+	}
 	writeFile(t, file, "\uFEFF"+strings.ReplaceAll(o.credentials(time.Time{}), "\n", "\r\n"))
 	r := newReader(t, nc)
 	r.readUntil(10)

@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
@@ -67,10 +66,7 @@ func startExporter(t *testing.T) *proctest.Server {
 			require.Equal(t, http.StatusAccepted, status, response)
 		}
 	}
-	s.Applied(sent)
-	// A period that ends now is cut off at a whole second, so it includes the last events only from the next second on.
-	last := time.Now().Unix()
-	s.Until("the next second has begun", func() bool { return time.Now().Unix() > last })
+	s.Reportable(sent)
 	return s
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -24,10 +25,7 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 	chromium := proctest.Tool(t, "CHROMIUM")
 	program := proctest.Program(t)
 	anyPort := proctest.Loopback() + ":0"
-	zone := "Asia/Tokyo"
-	if time.Now().UTC().Weekday() == time.Sunday { // Early on Monday, the open incident would be a third incident of last week.
-		zone = "America/Phoenix"
-	}
+	zone := testutil.ZoneAtNoon(t).String() // At night, the open incident could have begun last week.
 	command := exec.Command(program, "demo", "--speed=0.1", "--time.zone="+zone, "--nats.embedded.address=127.0.0.1:0",
 		"--web.listen-address="+anyPort, "--receive.listen-address="+anyPort)
 	command.Env = append(os.Environ(), "TMPDIR="+t.TempDir())
@@ -166,7 +164,7 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 		b.do(b.run(`document.querySelector("#chart-unique-users a").focus()`), chromedp.KeyEvent(kb.Tab), chromedp.KeyEvent(kb.ArrowRight))
 		shown := eval[string](b, `getComputedStyle(document.querySelector("#chart-chats h3"), "::after").content`)
 		b.load(chromedp.KeyEvent(kb.Enter))
-		assert.Regexp(t, `^Tuesday, .*, bot "shop" `+zone+`$`, b.texts("h1")[0])
+		assert.Regexp(t, `^Tuesday, .*, bot "shop" `+regexp.QuoteMeta(zone)+`$`, b.texts("h1")[0])
 		assert.Regexp(t, `^"Tue .*: `+b.texts("#kpi-chats b")[0]+`"$`, shown)
 	})
 }

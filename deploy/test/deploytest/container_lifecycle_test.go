@@ -115,7 +115,7 @@ func (b *broker) load(t *testing.T, events int) (stored *atomic.Int64, done <-ch
 	js, err := natsjs.New(nc)
 	require.NoError(t, err)
 	stored, ended := &atomic.Int64{}, make(chan error, 1)
-	sim := simulate.New(simulate.Config{Seed: 1, Start: time.Now().Add(-time.Hour), ChatsPerHour: 4000})
+	sim := simulate.New(simulate.Config{Seed: 1, Start: time.Now().Add(-time.Hour), ChatsPerHour: 4000, Flat: true})
 	ctx, cancel := context.WithTimeout(t.Context(), proctest.Timeout)
 	t.Cleanup(cancel)
 	go func() {

@@ -42,12 +42,11 @@ func TestReportPageNeedsNoFurtherNATSPermissions(t *testing.T) {
 	_, err = bot.Request("bot.events.shop.web", []byte(`{"specversion":"1.0","id":"1","source":"/t","type":"bot.message.user",`+
 		`"data":{"bot":"shop","channel":"web","chat":"c","user":"u"}}`), proctest.Timeout)
 	require.NoError(t, err)
-	stored := time.Now()
 
 	p := proctest.Listening(proctest.Start(t, exec.Command(proctest.Program(t), append(login("exporter"), "--nats.url="+s.URL(),
 		"--web.listen-address=127.0.0.1:0", "--storage.path="+t.TempDir())...)))
 	p.Ready()
-	p.Until("a period can include the event", func() bool { return time.Now().Unix() > stored.Unix() })
+	p.Reportable(1)
 	status, csv := p.Get("/report?from=61m&format=csv") // this period needs a replay
 	require.Equal(t, http.StatusOK, status, csv)
 	require.Contains(t, csv, "Messages,Messages,count,1,")

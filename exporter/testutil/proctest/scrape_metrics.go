@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 )
@@ -49,4 +50,20 @@ func (s *Server) Value(metric string, labels ...string) float64 {
 func (s *Server) Applied(seq int) {
 	s.t.Helper()
 	s.Until(fmt.Sprintf("%d messages are applied", seq), func() bool { return s.Value(self.AppliedSequence.Name) >= float64(seq) })
+}
+
+// Reportable waits until a report that ends now includes the message with the given sequence number. A report ends at a whole
+// second, so that is the case from the second after the exporter has applied the message.
+func (s *Server) Reportable(seq int) {
+	s.t.Helper()
+	s.Applied(seq)
+	s.NextSecond()
+}
+
+// NextSecond waits until the next second has begun, and returns its start.
+func (s *Server) NextSecond() time.Time {
+	s.t.Helper()
+	next := time.Now().Truncate(time.Second).Add(time.Second)
+	s.Until("the next second has begun", func() bool { return time.Now().After(next) })
+	return next
 }

@@ -1,7 +1,6 @@
 package reportcmd
 
 import (
-	"fmt"
 	"html"
 	"net/http"
 	"net/http/httptest"
@@ -65,9 +64,7 @@ func TestHTMLReportSuggestsWhyUnlessItReadsAPipe(t *testing.T) {
 }
 
 func TestReportOfANewInstallationCoversItsFirstDays(t *testing.T) {
-	// It is about noon in this zone, so no new day or week begins during the test. A plus sign means west of UTC.
-	zone, err := time.LoadLocation(fmt.Sprintf("Etc/GMT%+d", time.Now().UTC().Hour()-12))
-	require.NoError(t, err)
+	zone := testutil.ZoneAtNoon(t)
 	now := time.Now().In(zone)
 	settings := testutil.TempFile(t, "config.yml", "time: {zone: "+zone.String()+"}")
 	server := analysistest.ServeEvents(t, analysistest.TurnLines(now, "/v1 shop web a", "", ""))
