@@ -19,6 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/desksim"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -27,15 +28,15 @@ const mondayMorning = 18 + (7+1.0/60)/24
 
 // longConversations returns a help desk that closes at night and on weekends, and whose users often reply on the next day.
 func longConversations(start time.Time, days int) []embedded.Message {
-	d := helpDesk{channels: []string{"web", "whatsapp", "email"}, start: start, days: days, chatsPerDay: 300, opensAt: openBetween(5)}
-	d.share = 40
-	d.deskStory = func(c *deskChat) {
-		c.accept()
-		c.send(20*time.Hour+c.upTo(10*time.Hour), "question")
-		c.send(time.Minute, "wrote")
-		c.end("solved")
+	d := desksim.HelpDesk{Channels: []string{"web", "whatsapp", "email"}, Start: start, Days: days, ChatsPerDay: 300, OpensAt: desksim.OpenBetween(5)}
+	d.Share = 40
+	d.DeskStory = func(c *desksim.Chat) {
+		c.Accept()
+		c.Send(20*time.Hour+c.UpTo(10*time.Hour), "question")
+		c.Send(time.Minute, "wrote")
+		c.End("solved")
 	}
-	messages, _ := d.simulate(2)
+	messages, _ := d.Simulate(2)
 	for i := range messages {
 		messages[i].Subject = "bot.events.support"
 	}
@@ -46,7 +47,7 @@ func longConversations(start time.Time, days int) []embedded.Message {
 func newDeskScenario(t *testing.T, weeksLater int) (*dayScenario, *installation) {
 	p := newDayScenario(t, "UTC", weeksLater)
 	p.messages = longConversations(p.day(-3), 32)
-	return p, newInstallation(t, nil, deskFlags(t, deskMapping, "")...)
+	return p, newInstallation(t, nil, desksim.Flags(t, desksim.Mapping, "")...)
 }
 
 // countUntil starts a program on the messages before a day, and scrapes it when it has counted them.
@@ -102,7 +103,7 @@ func TestUpgradeInLongConversationsGivesTheReportOfAFreshExporter(t *testing.T) 
 	p, in := newDeskScenario(t, 0)
 	in.runRelease(p)
 	in.upgrade(p, func() {})
-	fresh := newInstallation(t, nil, deskFlags(t, deskMapping, "")...)
+	fresh := newInstallation(t, nil, desksim.Flags(t, desksim.Mapping, "")...)
 	fresh.countUntil(p, 25.5, proctest.Program(t))
 	require.Positive(t, fresh.value("bot_handover_late_total"))
 	require.Equal(t, fresh.dailyReports(p.day(-3), p.day(24)), in.dailyReports(p.day(-3), p.day(24)))
@@ -117,7 +118,7 @@ func TestReplicasAgreeOnLongConversationsThroughKills(t *testing.T) {
 		killed.countUntil(p, day+0.1, proctest.Program(t))
 		killed.Kill()
 	}
-	steady := newInstallation(t, nil, deskFlags(t, deskMapping, "")...)
+	steady := newInstallation(t, nil, desksim.Flags(t, desksim.Mapping, "")...)
 	for _, in := range []*installation{killed, steady} {
 		in.countUntil(p, 20, proctest.Program(t))
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/desksim"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -35,7 +36,7 @@ func BenchmarkRecount(b *testing.B) {
 	}))
 	storage := "--storage.path=" + b.TempDir()
 	serve := exec.Command(proctest.Program(b), storage, "--nats.url="+server.URL(), "--nats.stream=SUPPORT",
-		"--mapping.file="+testutil.TempFile(b, "support.jq", deskMapping), "--web.listen-address=127.0.0.1:0")
+		"--mapping.file="+testutil.TempFile(b, "support.jq", desksim.Mapping), "--web.listen-address=127.0.0.1:0")
 	serve.Env = []string{fmt.Sprintf("GOMEMLIMIT=%.0f", 0.9*limit)}
 	exporter := proctest.Listening(proctest.Start(b, serve))
 	exporter.Ready()

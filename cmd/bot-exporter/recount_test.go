@@ -22,6 +22,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/desksim"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -195,8 +196,8 @@ func partitionInstallations(t *testing.T) (list []*installation) {
 func TestCorrectedMappingGivesTheReportOfAFreshExporterThroughKills(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	wrong := deskFlags(t, invertedMapping, "")
-	right := deskFlags(t, listMapping, "")
+	wrong := desksim.Flags(t, invertedMapping, "")
+	right := desksim.Flags(t, listMapping, "")
 	for _, layout := range []string{"one stream", "list", "replicas"} {
 		t.Run(layout, func(t *testing.T) {
 			t.Parallel()
@@ -243,7 +244,7 @@ func TestUpgradeGivesTheReportOfAFreshExporterThroughKills(t *testing.T) {
 				list = partitionInstallations(t)
 			} else {
 				list = mappedInstallations(t, layout)
-				flags = deskFlags(t, listMapping, "")
+				flags = desksim.Flags(t, listMapping, "")
 			}
 			for _, in := range list {
 				in.start(released, flags...)
@@ -264,7 +265,7 @@ func TestRestoredBackupUndoesTheRecountOfAnUpgradeForGood(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
 	in := mappedInstallations(t, "one stream")[0]
-	in.flags = append(in.flags, deskFlags(t, listMapping, "")...)
+	in.flags = append(in.flags, desksim.Flags(t, listMapping, "")...)
 	storage := "--storage.path=" + in.dir
 	in.start(proctest.BuildRelease(t, release012))
 	before := in.pastReport()

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"os/exec"
 	"strconv"
 	"strings"
 	"testing"
@@ -12,104 +11,37 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 )
-
-// scrapedTarget describes a target whose stream has 5 user messages an hour and 7 unique users.
-type scrapedTarget struct {
-	labels      string
-	firstEvent  int
-	from, until time.Duration // hours since 10 March 2026
-}
-
-func (s scrapedTarget) write(page *strings.Builder, series string, value func(hours float64) float64) {
-	start := time.Date(2026, 3, 10, 0, 0, 0, 0, time.UTC)
-	for at := s.from * time.Hour; at <= s.until*time.Hour; at += 2 * time.Minute {
-		fmt.Fprintf(page, "%s%s} %v %d\n", series, s.labels, value(at.Hours()), start.Add(at).Unix())
-	}
-}
-
-func (s scrapedTarget) writeExporter(page *strings.Builder) {
-	s.write(page, "bot_exporter_ready{", constantly(1))
-	s.write(page, "bot_exporter_first_event_timestamp_seconds{", constantly(s.firstEvent))
-	s.write(page, `bot_users_active{bot="shop",channel="web",window="1d",`, constantly(7))
-	s.write(page, `bot_messages_total{bot="shop",channel="web",sender="user",`, func(hours float64) float64 { return 1000 + 5*hours })
-}
-
-func constantly(v int) func(float64) float64 { return func(float64) float64 { return float64(v) } }
 
 func prometheusWith(t *testing.T, page string) (flag string) {
 	t.Helper()
-	data := t.TempDir()
-	proctest.Run(t, exec.Command(proctest.Tool(t, "PROMTOOL"), "tsdb", "create-blocks-from", "openmetrics", "--quiet",
-		"--max-block-duration=5000h", testutil.TempFile(t, "page.om", page+"# EOF\n"), data))
-	p := startPrometheus(t, data, "{}", "--storage.tsdb.retention.time=100y")
-	p.Ready()
-	return "--prometheus.url=" + p.URL()
+	return "--prometheus.url=" + promserver.StartWithSamples(t, page).URL()
 }
 
-func TestReportCountsEachStreamOnceAtAnyTime(t *testing.T) {
+// The package inputflags tests the other ways in which targets can share a stream.
+func TestReportCountsAPrometheusPairOnceAndSaysSo(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
-	always := func(labels string, firstEvent int) scrapedTarget { return scrapedTarget{labels, firstEvent, -1, 73} }
-	cases := map[string]struct {
-		streams float64
-		merged  string
-		targets []scrapedTarget
-	}{
-		"Prometheus pair":     {1, `{replica="0"}, {replica="1"}`, []scrapedTarget{always(`replica="0"`, 5), always(`replica="1"`, 5)}},
-		"younger replica":     {1, `{pod="a"}, {pod="b"}`, []scrapedTarget{always(`pod="a"`, 5), {`pod="b"`, 6, 30, 73}}},
-		"removed replica":     {1, `{pod="a"}, {pod="b"}`, []scrapedTarget{always(`pod="a"`, 5), {`pod="b"`, 5, -1, 30}}},
-		"new address":         {1, "", []scrapedTarget{{`instance="a"`, 5, -1, 46}, {`instance="b"`, 5, 46, 73}}},
-		"new node":            {1, `{node="a"}, {node="b"}`, []scrapedTarget{{`node="a"`, 5, -1, 46}, {`node="b"`, 5, 46, 73}}},
-		"overlapping jobs":    {1, `{job="new"}, {job="old"}`, []scrapedTarget{{`job="old"`, 5, -1, 40}, {`job="new"`, 5, 30, 73}}},
-		"other streams":       {2, "", []scrapedTarget{always(`job="a"`, 5), always(`job="b"`, 6)}},
-		"unknown first event": {2, "", []scrapedTarget{always(`job="a"`, 0), always(`job="b"`, 0)}},
-		"partitions":          {2, "", []scrapedTarget{always(`partition="0"`, 5), always(`partition="1"`, 5)}},
-		"copies beside another stream": {2, `{node="$1"}, {node="a.c"}`, []scrapedTarget{
-			always(`node="$1"`, 5), always(`node="a.c"`, 5), always(`node="abc"`, 6),
-		}},
-		"rolling restart": {1, `{pod="a"}, {pod="b"}, {pod="c"}, {pod="d"}`, []scrapedTarget{
-			{`pod="a"`, 5, -1, 30}, {`pod="b"`, 5, -1, 31}, {`pod="c"`, 5, 30, 73}, {`pod="d"`, 5, 31, 73},
-		}},
-		"alternating outages": {1, `{replica="0"}, {replica="1"}`, []scrapedTarget{
-			{`replica="0"`, 5, -1, 20}, {`replica="0"`, 5, 30, 73}, {`replica="1"`, 5, -1, 40}, {`replica="1"`, 5, 50, 73},
-		}},
-	}
 	var page strings.Builder
-	for name, c := range cases {
-		for _, target := range c.targets {
-			target.labels += fmt.Sprintf(",case=%q", name)
-			target.writeExporter(&page)
-		}
+	for _, labels := range []string{`replica="0"`, `replica="1"`} {
+		promserver.NewTarget(labels, 5, -1, 73).WriteExporter(&page)
 	}
 	server := prometheusWith(t, page.String())
-	for name, c := range cases {
-		t.Run(name, func(t *testing.T) {
-			selector := fmt.Sprintf("--prometheus.selector=case=%q", name)
-			values := func(kpi, flags string, column int) (list []float64) {
-				text, rows := runReport(t, kpi, append(strings.Fields(flags), server, selector)...)
-				if c.merged == "" {
-					assert.NotContains(t, text, "merged")
-				} else {
-					assert.Contains(t, strings.Join(strings.Fields(text), " "), "the same stream: "+c.merged)
-				}
-				for _, row := range rows {
-					v, err := strconv.ParseFloat(strings.Fields(row)[column], 64)
-					require.NoError(t, err)
-					list = append(list, v/c.streams)
-				}
-				require.NotEmpty(t, list, text)
-				return list
-			}
-			assert.InDelta(t, 360, values("User messages", "--from=2026-03-10 --to=2026-03-12", 0)[0], 1)
-			assert.InDeltaSlice(t, []float64{120, 120, 120}, values("User messages", "--from=2026-03-10 --to=2026-03-12 --by=day", 1), 1)
-			assert.InDelta(t, 7, values("Unique users (last 1d)", "--from=2026-03-11 --to=2026-03-11", 0)[0], 0)
-		})
+	const merged = `the same stream: {replica="0"}, {replica="1"}`
+
+	text, rows := runReport(t, "User messages", server, "--from=2026-03-10", "--to=2026-03-12", "--by=day")
+	assert.Contains(t, strings.Join(strings.Fields(text), " "), merged)
+	require.Len(t, rows, 3, text)
+	for _, row := range rows {
+		messages, err := strconv.ParseFloat(strings.Fields(row)[1], 64)
+		require.NoError(t, err)
+		assert.InDelta(t, 120, messages, 1)
 	}
-	code, _, notes := runProgram(t, "", "report", server, `--prometheus.selector=case="Prometheus pair"`, "--from=2026-03-11", "--to=2026-03-11", "--format=json")
+
+	code, _, notes := runProgram(t, "", "report", server, "--from=2026-03-11", "--to=2026-03-11", "--format=json")
 	require.Zero(t, code, notes)
-	assert.Contains(t, notes, `{replica="0"}, {replica="1"}`)
+	assert.Contains(t, notes, merged)
 }
 
 func TestReportCountsReplicasOnceInTheirFirstMinute(t *testing.T) {
@@ -136,14 +68,14 @@ func TestReportSelectorKeepsOnlyTheAlertsOfItsInstallation(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	var page strings.Builder
 	for i, labels := range []string{`job="j",namespace="prod",pod="a",env="live"`, `job="j",namespace="test",pod="b"`, `job="k",pod="c"`} {
-		scrapedTarget{labels, i + 1, -1, 25}.writeExporter(&page)
+		promserver.NewTarget(labels, i+1, -1, 25).WriteExporter(&page)
 	}
-	scrapedTarget{`job="k",pod="c"`, 0, -1, 25}.write(&page, collectors.LLMMonthCost.Name+`{bot="foreign3",`, constantly(1))
+	promserver.NewTarget(`job="k",pod="c"`, 0, -1, 25).Write(&page, collectors.LLMMonthCost.Name+`{bot="foreign3",`, promserver.Constantly(1))
 	for _, labels := range []string{
 		`bot="own",job="j",namespace="prod"`, `bot="oldrules",job="j"`, `bot="budget"`,
 		`bot="foreign1",job="j",namespace="test"`, `bot="foreign2",job="k"`, `bot="foreign3"`, `bot="foreign4",namespace="test"`,
 	} {
-		scrapedTarget{labels, 0, 3, 4}.write(&page, `ALERTS{alertname="BotSilent",alertstate="firing",module="chats",`, constantly(1))
+		promserver.NewTarget(labels, 0, 3, 4).Write(&page, `ALERTS{alertname="BotSilent",alertstate="firing",module="chats",`, promserver.Constantly(1))
 	}
 	server := prometheusWith(t, page.String())
 	for _, selector := range []string{`namespace="prod"`, `pod="a"`, `job="j",env=~"li.+"`, `env!=""`, `pod!~"b|c"`} {

@@ -10,15 +10,16 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 )
 
 func TestReportFromPrometheusUsesTheZoneOfTheExporter(t *testing.T) {
 	var page strings.Builder
 	for job, zone := range map[string]string{"east": "Asia/Tokyo", "west": "America/Lima", "moved": "Europe/Rome", "backfilled": "", "odd": "Mars"} {
-		target := scrapedTarget{labels: fmt.Sprintf("job=%q", job), firstEvent: 1, until: 60}
-		target.writeExporter(&page)
+		target := promserver.NewTarget(fmt.Sprintf("job=%q", job), 1, 0, 60)
+		target.WriteExporter(&page)
 		if zone != "" {
-			target.write(&page, fmt.Sprintf(`bot_exporter_time_zone_info{zone="cloud-1a",time_zone=%q,`, zone), constantly(1))
+			target.Write(&page, fmt.Sprintf(`bot_exporter_time_zone_info{zone="cloud-1a",time_zone=%q,`, zone), promserver.Constantly(1))
 		}
 	}
 	now := time.Now()

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/desksim"
 )
 
 func TestWarningAboutMiscountedChatsSurvivesARestartButNotANewMapping(t *testing.T) {
@@ -30,7 +31,7 @@ func TestWarningAboutMiscountedChatsSurvivesARestartButNotANewMapping(t *testing
 	}
 	storage := "--storage.path=" + t.TempDir()
 	statusPage := func(mapping string) string {
-		d := startServe(t, "--nats.url="+team.URL(), "--nats.stream=TEAM", storage, deskFlags(t, mapping, "")[0])
+		d := startServe(t, "--nats.url="+team.URL(), "--nats.stream=TEAM", storage, desksim.Flags(t, mapping, "")[0])
 		d.Ready()
 		d.Applied(messages)
 		page := d.page("/")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/desksim"
 )
 
 const (
@@ -40,7 +41,7 @@ func (n *teamNATS) streamConfigs() map[string]jetstream.StreamConfig {
 }
 
 func TestListCannotBeCombinedWithTheBuiltInReceiver(t *testing.T) {
-	flags := append(deskFlags(t, listMapping, ""), "--nats.stream="+threeStreams, "--storage.path="+t.TempDir())
+	flags := append(desksim.Flags(t, listMapping, ""), "--nats.stream="+threeStreams, "--storage.path="+t.TempDir())
 	code, _, stderr := runCommand(t, "", append(flags, "--receive", "--nats.embedded", serviceSubjects)...)
 	assert.Equal(t, 2, code)
 	assert.Contains(t, stderr, "--receive cannot be combined with --mapping.file; run bot-exporter receive as a separate process")
@@ -76,7 +77,7 @@ func TestListWithoutAMappingNamesTheFlag(t *testing.T) {
 
 // Earlier releases created such a stream too, whether or not its name includes the names of other streams.
 func TestStreamWithACommaIsStillCreatedOnFreeSubjects(t *testing.T) {
-	for name, flags := range map[string][]string{"events": nil, "mapping": append(deskFlags(t, listMapping, ""), "--nats.subjects=free.>")} {
+	for name, flags := range map[string][]string{"events": nil, "mapping": append(desksim.Flags(t, listMapping, ""), "--nats.subjects=free.>")} {
 		t.Run(name, func(t *testing.T) {
 			team := startSmallList(t)
 			list := team.readers(threeStreams)

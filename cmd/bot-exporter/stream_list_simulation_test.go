@@ -16,13 +16,14 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/desksim"
 )
 
 // threeStreams has a stream for each service. A stream stores the subjects that begin with its name in lowercase.
 const threeStreams = "ASSISTANT,DESK,SURVEY"
 
 // listMapping extends deskMapping with the fields in a message's member "extra".
-const listMapping = "(" + deskMapping + ") + .extra"
+const listMapping = "(" + desksim.Mapping + ") + .extra"
 
 const oneDay = 24 * time.Hour
 
@@ -40,8 +41,8 @@ func newSupportHistory(days, chatsPerDay int) *supportHistory {
 	h.incident = h.end.Add(-20 * time.Hour)
 	random := rand.New(rand.NewPCG(1, 2))
 	for i := range days * chatsPerDay {
-		c := &deskChat{helpDesk: &helpDesk{}, random: random, truth: &deskTruth{}, id: fmt.Sprint("c", i), channel: "web"}
-		c.now = h.start.Add(oneDay / time.Duration(chatsPerDay) * time.Duration(i)).Truncate(time.Second)
+		c := &desksim.Chat{HelpDesk: &desksim.HelpDesk{}, Random: random, Truth: &desksim.Truth{}, ID: fmt.Sprint("c", i), Channel: "web"}
+		c.Now = h.start.Add(oneDay / time.Duration(chatsPerDay) * time.Duration(i)).Truncate(time.Second)
 		h.addChat(c)
 	}
 	h.remove(func(m embedded.Message) bool { return !m.Stored.Before(h.end) })
@@ -49,34 +50,34 @@ func newSupportHistory(days, chatsPerDay int) *supportHistory {
 	return h
 }
 
-func (h *supportHistory) addChat(c *deskChat) {
-	if c.sometimes(10) {
-		c.channel = "whatsapp"
+func (h *supportHistory) addChat(c *desksim.Chat) {
+	if c.Sometimes(10) {
+		c.Channel = "whatsapp"
 	}
-	topic := []string{"refund", "delivery"}[c.random.IntN(2)]
-	if topic == "refund" && !c.now.Before(h.incident) {
-		c.escalate()
-		c.accept()
-		c.end("solved")
+	topic := []string{"refund", "delivery"}[c.Random.IntN(2)]
+	if topic == "refund" && !c.Now.Before(h.incident) {
+		c.Escalate()
+		c.Accept()
+		c.End("solved")
 	} else {
-		c.play()
+		c.Play()
 	}
-	for _, m := range c.messages {
+	for _, m := range c.Messages {
 		subject := "assistant.chat"
-		switch m.fields["event"] {
+		switch m.Fields["event"] {
 		case "question":
-			m.fields["extra"] = map[string]any{"topic": topic}
+			m.Fields["extra"] = map[string]any{"topic": topic}
 		case "joined", "wrote", "solved":
 			subject = "desk.case"
 		case "rated":
 			subject = "survey.answer"
-			delay := c.upTo(30 * time.Hour)
-			m.stored = m.stored.Add(delay)
-			m.fields["ts"] = m.at.Add(delay).Unix()
-			m.fields["extra"] = map[string]any{"score": 1 + c.random.IntN(5)}
+			delay := c.UpTo(30 * time.Hour)
+			m.Stored = m.Stored.Add(delay)
+			m.Fields["ts"] = m.At.Add(delay).Unix()
+			m.Fields["extra"] = map[string]any{"score": 1 + c.Random.IntN(5)}
 		}
-		data, _ := json.Marshal(m.fields)
-		h.messages = append(h.messages, embedded.Message{Subject: subject, Stored: m.stored, Data: data})
+		data, _ := json.Marshal(m.Fields)
+		h.messages = append(h.messages, embedded.Message{Subject: subject, Stored: m.Stored, Data: data})
 	}
 }
 
@@ -148,7 +149,7 @@ func (n *teamNATS) readers(streams string, more ...string) *streamReaders {
 		t:       n.t,
 		url:     "--nats.url=" + n.URL(),
 		streams: "--nats.stream=" + streams,
-		mapping: deskFlags(n.t, listMapping, "")[0],
+		mapping: desksim.Flags(n.t, listMapping, "")[0],
 		storage: "--storage.path=" + n.t.TempDir(),
 		more:    more,
 	}

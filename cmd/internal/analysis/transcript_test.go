@@ -42,6 +42,11 @@ var commands = map[string]commandtest.Register{
 	"verdict": verdictcmd.Command, "why": whycmd.Command,
 }
 
+func runCommand(t *testing.T, args ...string) (code int, stdout, stderr string) {
+	t.Helper()
+	return commandtest.Run(t, commands[args[0]], args...)
+}
+
 // checkTranscript runs the lines of a golden file that start with "$", in a directory with the analysistest.ExampleFiles. It replaces the
 // word SERVER with the given address.
 func checkTranscript(t *testing.T, name, server string) {

@@ -31,8 +31,6 @@ var logNoise = regexp.MustCompile(`time=\S+ (level=\S+) source=\S+`)
 // error after "!", and the exit code. The line may end with "< FILE", and then with "| grep REGEXP" to filter the output.
 func RunLine(t *testing.T, register Register, line string) string {
 	t.Helper()
-	// The commands would take their time zone from TZ. Parallel tests cannot call t.Setenv.
-	require.NoError(t, os.Unsetenv("TZ"))
 	line, pattern, _ := strings.Cut(line, " | grep ")
 	line, file, _ := strings.Cut(line, " < ")
 	var stdin []byte
@@ -45,12 +43,8 @@ func RunLine(t *testing.T, register Register, line string) string {
 	for i := range args {
 		args[i] = strings.ReplaceAll(args[i], "+", " ")
 	}
-	app := kingpin.New("bot-exporter", "")
-	_, command := register(app)
-	_, err := app.Parse(args)
-	require.NoError(t, err, line)
 	var stdout, stderr, text strings.Builder
-	code, err := command(t.Context(), console.Stdio{In: bytes.NewReader(stdin), Out: &stdout, Err: &stderr})
+	code, err := execute(t, register, args, console.Stdio{In: bytes.NewReader(stdin), Out: &stdout, Err: &stderr})
 	filter := regexp.MustCompile(pattern)
 	for printed := range strings.Lines(strings.ReplaceAll(stdout.String(), "\r", "")) {
 		if filter.MatchString(printed) {
@@ -60,17 +54,44 @@ func RunLine(t *testing.T, register Register, line string) string {
 	for printed := range strings.Lines(logNoise.ReplaceAllString(stderr.String(), "$1")) {
 		text.WriteString("! " + printed)
 	}
-	if errors.As(err, new(console.UnreadableError)) {
-		code = 2 // as in package main
-	}
 	if err != nil {
-		fmt.Fprintf(&text, "exit code %d: %v\n", max(code, 1), err)
+		fmt.Fprintf(&text, "exit code %d: %v\n", code, err)
 	} else if code != 0 {
 		fmt.Fprintf(&text, "exit code %d\n", code)
 	}
 	dir, err := os.Getwd()
 	require.NoError(t, err)
 	return strings.NewReplacer(cli.SuggestedProgram(), "bot-exporter", dir, "DIR").Replace(text.String())
+}
+
+// Run runs a command, and returns its exit code and its output. As in package main, an error is the last line of standard error.
+func Run(t *testing.T, register Register, args ...string) (code int, stdout, stderr string) {
+	t.Helper()
+	var out, errOut strings.Builder
+	code, err := execute(t, register, args, console.Stdio{In: strings.NewReader(""), Out: &out, Err: &errOut})
+	if err != nil {
+		fmt.Fprintln(&errOut, "bot-exporter:", err)
+	}
+	return code, out.String(), errOut.String()
+}
+
+// execute runs a command, and returns its error and the exit code that package main would choose.
+func execute(t *testing.T, register Register, args []string, std console.Stdio) (int, error) {
+	t.Helper()
+	// The commands would take their time zone from TZ. Parallel tests cannot call t.Setenv.
+	require.NoError(t, os.Unsetenv("TZ"))
+	app := kingpin.New("bot-exporter", "")
+	_, command := register(app)
+	_, err := app.Parse(args)
+	require.NoError(t, err, args)
+	code, err := command(t.Context(), std)
+	switch {
+	case errors.As(err, new(console.UnreadableError)):
+		return 2, err
+	case err != nil:
+		return max(code, 1), err
+	}
+	return code, nil
 }
 
 // NewInput returns the input that the flags select.

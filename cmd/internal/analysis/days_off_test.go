@@ -1,4 +1,4 @@
-package main
+package analysis
 
 import (
 	"cmp"
@@ -77,7 +77,7 @@ func TestReportWhyAndVerdictAgreeOnDaysOff(t *testing.T) {
 			for _, period := range [][]string{days(dayOff, dayOff), days(14, 20)} {
 				assert.Equal(t, saysNothing, reportSays(t, healthy, "", period), "report %s", period)
 				assert.Equal(t, saysNothing, whySays(t, healthy, kpi, period), "why %s", period)
-				code, out, _ := runCommand(t, "", slices.Concat([]string{"verdict", healthy}, period)...)
+				code, out, _ := runCommand(t, slices.Concat([]string{"verdict", healthy}, period)...)
 				assert.Contains(t, []int{0, 4}, code, out)
 			}
 			assert.Equal(t, saysNothing, reportSays(t, healthy, "", days(0, 20)), "report without a previous period")
@@ -98,7 +98,7 @@ func TestOutageDoesNotIncludeTheUsualDaysOffNextToIt(t *testing.T) {
 	testutil.Slow(t)
 	for day, want := range map[int]string{18: "on Friday, 20 November", 19: "on Saturday, 21 November", 20: "on Sunday, 22 November"} {
 		file := simulateDaysOff(t, 2, 180, map[int]float64{day: 0.75})
-		_, out, _ := runCommand(t, "", "report", file, "--from=2026-11-16", "--to=2026-11-22")
+		_, out, _ := runCommand(t, "report", file, "--from=2026-11-16", "--to=2026-11-22")
 		assert.Contains(t, out, "shop: Abandonment rate "+want)
 	}
 }
@@ -117,7 +117,7 @@ func TestVerdictTellsSundaysFromSaturdays(t *testing.T) {
 		"a total failure every Sunday": {map[int]float64{6: 1, 13: 1, 20: 1}, "2026-11-22", inDoubt},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, out, _ := runCommand(t, "", "verdict", simulateDaysOff(t, 2, 600, c.faults), "--from="+c.date, "--to="+c.date)
+			_, out, _ := runCommand(t, "verdict", simulateDaysOff(t, 2, 600, c.faults), "--from="+c.date, "--to="+c.date)
 			assert.Regexp(t, "Verdict: .*"+c.want, out)
 		})
 	}
@@ -160,7 +160,7 @@ func TestSecondWeekendIsNoIncident(t *testing.T) {
 			date := fmt.Sprintf("2026-11-%02d", 9+c.weekday)
 			period := []string{"--from=" + date, "--to=" + date}
 			assert.Equal(t, c.why, whySays(t, file, kpi, period))
-			code, out, _ := runCommand(t, "", slices.Concat([]string{"verdict", file}, period)...)
+			code, out, _ := runCommand(t, slices.Concat([]string{"verdict", file}, period)...)
 			assert.Equal(t, c.verdictStatus, code, out)
 		})
 	}
@@ -171,7 +171,7 @@ func TestOneBadFridayAndSaturdayApproveNoRelease(t *testing.T) {
 	file := simulateDays(t, 6, 9, func(day int) (int, float64) {
 		return 1500, cmp.Or(map[int]float64{0: 0.35, 1: 0.35, 7: 0.35}[day], 0.08)
 	})
-	code, out, _ := runCommand(t, "", "verdict", file, "--from=2026-11-13", "--to=2026-11-13")
+	code, out, _ := runCommand(t, "verdict", file, "--from=2026-11-13", "--to=2026-11-13")
 	assert.Equal(t, 4, code)
 	assert.Contains(t, out, "or the earlier days off had an outage and the release is worse.")
 }
@@ -200,7 +200,7 @@ func TestWhyGivesNoRateForADayWithoutChats(t *testing.T) {
 		"BotChatsAbandoned": "Since 2026-11-22 00:00 UTC, there have been no chats.",
 		"BotTrafficStopped": "Since 2026-11-22 00:00 UTC, no chats were expected, because the same hours of earlier weeks had none.",
 	} {
-		code, out, _ := runCommand(t, "", "why", question, file, "--from=2026-11-22", "--to=2026-11-22")
+		code, out, _ := runCommand(t, "why", question, file, "--from=2026-11-22", "--to=2026-11-22")
 		assert.Zero(t, code)
 		assert.Equal(t, want+"\n\nNo likely cause was found.\nFor other things to check, see the runbook for the "+question+" alert.\n", out)
 	}

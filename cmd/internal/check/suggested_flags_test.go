@@ -1,4 +1,4 @@
-package main
+package check
 
 import (
 	"fmt"
@@ -51,7 +51,7 @@ func suggestedArguments(t *testing.T, text string) (runs [][]string) {
 func logsWithAdvice(t *testing.T) []txtar.File {
 	t.Helper()
 	var logs []txtar.File
-	for _, name := range []string{"testdata/logs_with_advice.txtar", "../../exporter/input/chatlog/testdata/rules.txtar"} {
+	for _, name := range []string{"testdata/logs_with_advice.txtar", "../../../exporter/input/chatlog/testdata/rules.txtar"} {
 		archive, err := txtar.ParseFile(name)
 		require.NoError(t, err)
 		logs = append(logs, archive.Files...)
@@ -79,16 +79,16 @@ func TestSuggestedFlagsCanBeCopiedAsPrinted(t *testing.T) {
 				args = append(args, "--"+strings.Replace(flag, " ", "=", 1))
 			}
 			check := slices.Concat([]string{"check", "--explain"}, args)
-			wantCode, out, stderr := runCommand(t, "", check...)
+			wantCode, out, stderr := runCommand(t, check...)
 			printed := out + stderr
 			if strings.Contains(printed, "warning") || strings.Contains(printed, "hint: ") {
-				_, out, stderr = runCommand(t, "", slices.Concat([]string{"report"}, args)...)
-				_, page, _ := runCommand(t, "", slices.Concat([]string{"report", "--format=html"}, args)...)
+				_, out, stderr = runCommand(t, slices.Concat([]string{"report"}, args)...)
+				_, page, _ := runCommand(t, slices.Concat([]string{"report", "--format=html"}, args)...)
 				printed += out + stderr + html.UnescapeString(htmlTag.ReplaceAllString(page, "\n"))
 			}
 			for _, flags := range suggestedArguments(t, printed) {
 				tried++
-				code, _, stderr := runCommand(t, "", slices.Concat(check, flags)...)
+				code, _, stderr := runCommand(t, slices.Concat(check, flags)...)
 				require.LessOrEqual(t, code, wantCode, "%q: %s", flags, stderr)
 				require.NotContains(t, stderr, "names a column that the table does not have", flags)
 			}

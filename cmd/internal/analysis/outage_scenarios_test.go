@@ -1,4 +1,4 @@
-package main
+package analysis
 
 import (
 	"encoding/json"
@@ -68,7 +68,7 @@ const (
 
 func reportSays(t *testing.T, file, kpi string, period []string) string {
 	t.Helper()
-	code, out, errors := runCommand(t, "", slices.Concat([]string{"report", file}, period)...)
+	code, out, errors := runCommand(t, slices.Concat([]string{"report", file}, period)...)
 	require.Zero(t, code, errors)
 	for _, section := range regexp.MustCompile(`(?s)SIGNIFICANTLY (WORSE|BETTER).*?\n\n`).FindAllStringSubmatch(out, -1) {
 		if strings.Contains(section[0], "shop: "+kpi) {
@@ -80,7 +80,7 @@ func reportSays(t *testing.T, file, kpi string, period []string) string {
 
 func whySays(t *testing.T, file, kpi string, period []string) string {
 	t.Helper()
-	code, out, errors := runCommand(t, "", slices.Concat([]string{"why", kpi, file, "--bot=shop", "--format=json"}, period)...)
+	code, out, errors := runCommand(t, slices.Concat([]string{"why", kpi, file, "--bot=shop", "--format=json"}, period)...)
 	require.Zero(t, code, errors)
 	var answer struct {
 		Current, Before struct{ Rate float64 }
@@ -99,7 +99,7 @@ func whySays(t *testing.T, file, kpi string, period []string) string {
 
 func verdictSays(t *testing.T, file, kpi string, period []string) string {
 	t.Helper()
-	code, out, errors := runCommand(t, "", slices.Concat([]string{"verdict", file, "--bot=shop", "--format=json"}, period)...)
+	code, out, errors := runCommand(t, slices.Concat([]string{"verdict", file, "--bot=shop", "--format=json"}, period)...)
 	require.Contains(t, []int{0, 3, 4}, code, errors)
 	var answer struct {
 		KPIs []struct{ KPI, Says string }
