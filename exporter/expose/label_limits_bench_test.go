@@ -2,7 +2,6 @@ package expose
 
 import (
 	"fmt"
-	"runtime"
 	"strconv"
 	"testing"
 	"time"
@@ -18,14 +17,8 @@ import (
 // BenchmarkBotAtLabelLimits measures one bot and channel that has used the default number of names of each kind every day,
 // for as long as the baselines learn.
 func BenchmarkBotAtLabelLimits(b *testing.B) {
-	heap := func() float64 {
-		var stats runtime.MemStats
-		runtime.GC()
-		runtime.ReadMemStats(&stats)
-		return float64(stats.HeapAlloc)
-	}
 	for b.Loop() {
-		before := heap()
+		before := liveHeap()
 		set := collectors.New(collectors.Defaults())
 		at := int64(1e18)
 		for chat := range (baseline.Days + 1) * collectors.MaxNames {
@@ -38,7 +31,7 @@ func BenchmarkBotAtLabelLimits(b *testing.B) {
 			}
 		}
 		snapshot := NewSnapshot(set, at)
-		b.ReportMetric((heap()-before)/1e6, "MB-memory")
+		b.ReportMetric(float64(liveHeap()-before)/1e6, "MB-memory")
 		text := render(b, snapshot, Options{Format: expfmt.FmtText})
 		b.ReportMetric(float64(len(text))/1e6, "MB-scrape")
 		b.ReportMetric(float64(metric.Samples(set.Families())), "series")

@@ -2,6 +2,7 @@ package deploytest
 
 import (
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -16,8 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Eight clients scrape half a million series in all formats for ten minutes. The container has the
-// chart's default memory limit and must not be killed.
+// Eight clients scrape half a million series in all formats for ten minutes, while 48 others stop reading their
+// responses. The container has the chart's default memory limit and must not be killed.
 func TestContainerMemory(t *testing.T) {
 	const bots, channels = 100, 20
 	b := newBroker(t)
@@ -38,6 +39,14 @@ func TestContainerMemory(t *testing.T) {
 		require.NoError(t, err)
 	}
 	s.waitForCount(t, bots*channels)
+
+	for i := range 48 {
+		stalled, err := net.Dial("tcp", s.Address)
+		require.NoError(t, err)
+		defer stalled.Close()
+		_, err = fmt.Fprintf(stalled, "GET /metrics HTTP/1.1\r\nHost: x\r\nAccept: %s\r\n\r\n", formats[i%len(formats)])
+		require.NoError(t, err)
+	}
 
 	duration := 10 * time.Minute
 	if testing.Short() {
