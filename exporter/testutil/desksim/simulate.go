@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 	"time"
-	_ "time/tzdata"
+	_ "time/tzdata" // for the help desks that write local times
 
 	"github.com/stretchr/testify/require"
 
@@ -273,7 +273,7 @@ func OpenBetween(days int) func(time.Time) time.Time {
 func edit(events string, change func(*Chat, *deskMessage)) func(*Chat) {
 	return func(c *Chat) {
 		for i := range c.Messages {
-			if slices.Contains(strings.Fields(events), c.Messages[i].Fields["event"].(string)) {
+			if slices.Contains(strings.Fields(events), fmt.Sprint(c.Messages[i].Fields["event"])) {
 				change(c, &c.Messages[i])
 			}
 		}
