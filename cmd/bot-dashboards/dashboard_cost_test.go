@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"path/filepath"
+	"syscall"
 	"testing"
 	"time"
 
@@ -16,7 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 )
 
-// serverWithTenBots starts a Prometheus server that has eight days of samples.
+// serverWithTenBots starts a Prometheus server that has eight days of samples in compacted blocks.
 func serverWithTenBots(b *testing.B) promServer {
 	b.Helper()
 	program := proctest.Tool(b, "PROMETHEUS")
@@ -26,9 +27,25 @@ func serverWithTenBots(b *testing.B) promServer {
 	}
 	data := b.TempDir()
 	tenBots.writeScrapes(b, data)
-	// A compaction would add to the CPU time, and make later queries cheaper. The blocks overlap, so limiting their size is not enough.
-	noCompaction := []string{"--storage.tsdb.max-block-duration=2h", "--no-storage.tsdb.allow-overlapping-compaction"}
-	return promServer{promserver.Start(b, promserver.Options{Program: program, DataDir: data, Flags: noCompaction})}
+	options := promserver.Options{Program: program, DataDir: data}
+	compact(b, options)
+	return promServer{promserver.Start(b, options)}
+}
+
+// compact lets Prometheus merge the blocks in a data directory, as a server that had scraped the samples would have done.
+func compact(b *testing.B, options promserver.Options) {
+	b.Helper()
+	options.Flags = []string{"--storage.tsdb.block-reload-interval=1s"}
+	server := promserver.Start(b, options)
+	// Each round compacts until nothing is left to merge, and the second round begins only after the first.
+	const rounds = "prometheus_tsdb_compactions_triggered_total"
+	for done := 0.0; server.Value(rounds) < 2; done = server.Value("prometheus_tsdb_compactions_total") {
+		server.Until("it merges further blocks", proctest.Paced(func() bool {
+			return server.Value(rounds) >= 2 || server.Value("prometheus_tsdb_compactions_total") > done
+		}))
+	}
+	require.Positive(b, server.Value("prometheus_tsdb_compactions_total"))
+	require.Zero(b, server.Stop(syscall.SIGTERM))
 }
 
 // cpuSeconds returns the CPU time that the server has used. It fails the benchmark if that includes a compaction.

@@ -38,7 +38,8 @@ func BenchmarkSpeed(b *testing.B) {
 		p := exporterOf(b, url)
 		var page string
 		p.Until("all events are counted", func() bool {
-			_, page = p.Get("/metrics")
+			// Whole scrapes at this rate would add much to the CPU time.
+			_, page = p.Get("/metrics?name[]=bot_exporter_applied_sequence&name[]=process_cpu_seconds_total")
 			return sample(page, "bot_exporter_applied_sequence") == events
 		})
 		exporters += sample(page, "process_cpu_seconds_total")
