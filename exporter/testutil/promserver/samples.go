@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -51,10 +53,10 @@ func (s Target) Write(text *strings.Builder, series string, value func(hours flo
 
 // WriteExporter writes the samples of all series of the exporter.
 func (s Target) WriteExporter(text *strings.Builder) {
-	s.Write(text, "bot_exporter_ready{", Constantly(1))
-	s.Write(text, "bot_exporter_first_event_timestamp_seconds{", Constantly(s.firstEvent))
-	s.Write(text, `bot_users_active{bot="shop",channel="web",window="1d",`, Constantly(7))
-	s.Write(text, `bot_messages_total{bot="shop",channel="web",sender="user",`, func(hours float64) float64 { return 1000 + 5*hours })
+	s.Write(text, self.Ready.Name+"{", Constantly(1))
+	s.Write(text, self.FirstEvent.Name+"{", Constantly(s.firstEvent))
+	s.Write(text, collectors.UsersActive.Name+`{bot="shop",channel="web",window="1d",`, Constantly(7))
+	s.Write(text, collectors.Messages.Name+`{bot="shop",channel="web",sender="user",`, func(hours float64) float64 { return 1000 + 5*hours })
 }
 
 // Constantly returns the values of a series that never changes.
