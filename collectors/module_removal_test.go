@@ -15,8 +15,13 @@ import (
 )
 
 // deleteChecks are the go commands that must succeed after a module is deleted. They include
-// regenerating the dashboards and rules.
-var deleteChecks = [][]string{{"vet", "./..."}, {"run", "./cmd/bot-dashboards", "generate", "--out", "deploy"}, {"test", "-short", "./collectors/...", "./dashboards", "./dashboards/promql"}}
+// regenerating the dashboards, the rules and the golden file whose queries list the modules.
+var deleteChecks = [][]string{
+	{"vet", "./..."},
+	{"run", "./cmd/bot-dashboards", "generate", "--out", "deploy"},
+	{"test", "-exec", "env UPDATE_GOLDEN=1", "-run", "^TestKPIQueriesMatchGoldenFile$", "./dashboards/promql"},
+	{"test", "-short", "./collectors/...", "./dashboards", "./dashboards/promql"},
+}
 
 // Each KPI module is registered in these files, so TestDelete must edit them when it deletes a
 // module. It removes one line from each file in moduleLists, and one block of lines from each file

@@ -225,3 +225,16 @@ func TestLateAnswersTakeMissesBack(t *testing.T) {
 		assert.InDelta(t, rate, lines[thisPeriod], 1e-9, bots)
 	}
 }
+
+func TestHandoverKPIsLeaveOutOnlyTheChannelsThatLackTheirEvents(t *testing.T) {
+	// The desk of "app" reports nothing, and the acceptances on "sms" have no times.
+	desks := []string{
+		`bot_handover_wait_seconds_count{bot="shop",channel="web"} 0+2`, `bot_handover_unanswered_total{bot="shop",channel="web"} 0`,
+		`bot_handover_wait_seconds_bucket{bot="shop",channel="web",le="300"} 0+2`,
+		`bot_handover_wait_seconds_count{bot="shop",channel="app"} 0`, `bot_handover_unanswered_total{bot="shop",channel="app"} 0+2`,
+		`bot_handover_wait_seconds_count{bot="shop",channel="sms"} 0`, `bot_handover_unanswered_total{bot="shop",channel="sms"} 0+1`,
+		`bot_handover_untimed_total{bot="shop",channel="sms",by="message"} 0+5`,
+	}
+	assert.InDelta(t, 0.125, dailyTotal(t, collectors.UnansweredRequests, desks), 1e-9)
+	assert.InDelta(t, 1, dailyTotal(t, collectors.ServiceLevel, desks), 1e-9)
+}

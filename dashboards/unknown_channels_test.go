@@ -35,14 +35,6 @@ func TestKPIsLeaveOutOnlyTheChannelsThatLackTheirEvents(t *testing.T) {
 			`bot_users_cohort{bot="shop",window="7d",cohort="returning",channel="` + channel + `"} ` + returning,
 		}
 	}
-	// The desk of "app" reports nothing, and the acceptances on "sms" have no times.
-	desks := []string{
-		`bot_handover_wait_seconds_count{bot="shop",channel="web"} 0+2`, `bot_handover_unanswered_total{bot="shop",channel="web"} 0`,
-		`bot_handover_wait_seconds_bucket{bot="shop",channel="web",le="300"} 0+2`,
-		`bot_handover_wait_seconds_count{bot="shop",channel="app"} 0`, `bot_handover_unanswered_total{bot="shop",channel="app"} 0+2`,
-		`bot_handover_wait_seconds_count{bot="shop",channel="sms"} 0`, `bot_handover_unanswered_total{bot="shop",channel="sms"} 0+1`,
-		`bot_handover_untimed_total{bot="shop",channel="sms",by="message"} 0+5`,
-	}
 	// The channel "sms" never sends the field fallback, and an earlier release counted "app".
 	fallbacks := []string{
 		`bot_messages_total{bot="shop",channel="web",sender="bot"} 0+90`, `bot_fallbacks_total{bot="shop",channel="web"} 0`,
@@ -57,22 +49,24 @@ func TestKPIsLeaveOutOnlyTheChannelsThatLackTheirEvents(t *testing.T) {
 	}{
 		"survey response rate": {collectors.ResponseRate, surveysByChannel, 0.8},
 		"fallback rate":        {collectors.FallbackRate, fallbacks, 0.02},
-		"missed handover rate": {collectors.UnansweredRequests, desks, 0.125},
-		"service level":        {collectors.ServiceLevel, desks, 1},
 		"returning rate": {collectors.ReturningRate, append(append(users("app", "40"), users("web", "0")...),
 			`bot_user_ids_total{bot="shop",channel="app",id="present"} 1`, `bot_user_ids_total{bot="shop",channel="app",id="missing"} 1`,
 			`bot_user_ids_total{bot="shop",channel="web",id="present"} 0`, `bot_user_ids_total{bot="shop",channel="web",id="missing"} 1`), 0.4},
 		"returning rate of an earlier release": {collectors.ReturningRate, append(users("app", "40"), users("web", "0")...), 0.2},
 	} {
-		t.Run(name, func(t *testing.T) {
-			h, end := loadHourly(t, c.series...)
-			query, err := promql.Scope{HideUnknown: true, UserWindow: "7d"}.KPI(c.kpi, "1d", "").PromQL()
-			require.NoError(t, err)
-			result := h.At(t, query, end)
-			require.Len(t, result, 1)
-			assert.InDelta(t, c.want, result[0].F, 1e-9)
-		})
+		t.Run(name, func(t *testing.T) { assert.InDelta(t, c.want, dailyTotal(t, c.kpi, c.series), 1e-9) })
 	}
+}
+
+// dailyTotal returns the value that a dashboard shows for a KPI of all channels.
+func dailyTotal(t *testing.T, kpi collectors.KPI, series []string) float64 {
+	t.Helper()
+	h, end := loadHourly(t, series...)
+	query, err := promql.Scope{HideUnknown: true, UserWindow: "7d"}.KPI(kpi, "1d", "").PromQL()
+	require.NoError(t, err)
+	result := h.At(t, query, end)
+	require.Len(t, result, 1)
+	return result[0].F
 }
 
 func TestSurveyResponseRateNeverExceeds100Percent(t *testing.T) {

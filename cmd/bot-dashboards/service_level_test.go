@@ -15,6 +15,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards"
 	"github.com/bot-exporter/bot-exporter/dashboards/grafanatest"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
@@ -119,13 +120,32 @@ func (d helpDesk) reportSources(now moment) map[string]report.Source {
 	}
 }
 
+// serviceLevel returns the KPI and the counter of acceptances without times. It looks them up, because the handover module must
+// stay deletable.
+func serviceLevel() (kpi collectors.KPI, untimed *metric.Def) {
+	for _, m := range collectors.Catalog() {
+		for _, k := range m.KPIs {
+			if k.Name == "Service level" {
+				kpi = k
+			}
+		}
+		for _, d := range m.Defs {
+			if d.Name == "bot_handover_untimed_total" {
+				untimed = d
+			}
+		}
+	}
+	return kpi, untimed
+}
+
 func reportedServiceLevel(t *testing.T, source report.Source, from, until moment) float64 {
 	t.Helper()
 	period, err := report.ParsePeriod(from.time().Format(time.RFC3339), until.time().Format(time.RFC3339), until.time(), time.UTC)
 	require.NoError(t, err)
 	r, err := report.Make(t.Context(), source, report.Options{Period: period, RowsOnly: true})
 	require.NoError(t, err)
-	i := slices.IndexFunc(r.Rows, func(row report.Row) bool { return row.KPI == collectors.ServiceLevel.Name })
+	kpi, _ := serviceLevel()
+	i := slices.IndexFunc(r.Rows, func(row report.Row) bool { return row.KPI == kpi.Name })
 	if i < 0 {
 		return math.NaN()
 	}
@@ -171,7 +191,8 @@ func TestServiceLevelMatchesTheCountedRequests(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			last := c.ends[len(c.ends)-1]
 			steps := backfill.Range{From: on(0, 0).time(), Until: last.time(), Step: time.Minute}
-			inputs := append(slices.Clone(tile.Metrics), collectors.HandoverUntimed, collectors.Messages)
+			kpi, untimed := serviceLevel()
+			inputs := append(slices.Clone(tile.Metrics), untimed, collectors.Messages)
 			data := recordBlocks(t, "bots", steps, func(set *collectors.Set) { c.count(set, last) }, inputs...)
 			scrapes := readBlocks(t, data, func(labels.Labels) bool { return true })
 			nextDay := c.reportSources(last + on(1, 0))
@@ -191,7 +212,7 @@ func TestServiceLevelMatchesTheCountedRequests(t *testing.T) {
 				firstSample := now - moment(chartWindow-5*time.Minute) // The chart reads a sample every five minutes.
 				assert.InDelta(t, c.trueServiceLevel(firstSample, now), shown(chart), 0.03, "chart on %s", at)
 
-				query, err := promql.Scope{HideUnknown: true}.Report(collectors.ServiceLevel, view.Range, "")
+				query, err := promql.Scope{HideUnknown: true}.Report(kpi, view.Range, "")
 				require.NoError(t, err)
 				assert.InDelta(t, want, queriedValue(t, scrapes, query, now), 0.01, "report from Prometheus on %s", at)
 			}
