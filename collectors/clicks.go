@@ -1,8 +1,6 @@
 package collectors
 
 import (
-	"strings"
-
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
@@ -10,8 +8,8 @@ import (
 
 // Metrics of the clicks module, which tracks clicks on quick replies and links.
 var (
-	ClickTitle       = metric.FreeFormLabel("title", MaxNames, metric.PerBotAndChannel+", together with destination")
-	ClickDestination = metric.FreeFormLabel("destination", MaxNames, metric.PerBotAndChannel+", together with title")
+	ClickTitle       = metric.FreeFormLabel("title", MaxNames, metric.PerBotAndChannel)
+	ClickDestination = metric.FreeFormLabel("destination", MaxNames, metric.PerBotAndChannel+", besides the first of each title")
 	Clicks           = metric.Counter("bot_clicks_total",
 		"Number of clicks on quick replies and links.",
 		metric.EnumLabel[event.Element]("element"), ClickTitle, metric.EnumLabel[event.Target]("target"), ClickDestination)
@@ -36,7 +34,7 @@ var clickTable = breakdown("Buttons and links", "",
 	listedColumn("Clicks", ClicksByElement)
 
 func newClicks(d deps) *Module {
-	limit := metric.NewLabelLimit("admitted", d.cfg.MaxClicks, ClickTitle, ClickDestination)
+	limit := metric.NewLabelLimit("admitted", d.cfg.MaxClicks, ClickTitle, ClickDestination).Grouped()
 	clicks := metric.NewFreeFormCounterVec(Clicks, d.pairs, d.overflow, limit)
 	return &Module{
 		Name: "clicks", Title: "Clicks",
@@ -44,7 +42,7 @@ func newClicks(d deps) *Module {
 		kinds:    []event.Kind{event.ElementClicked},
 		count: func(f *session.Fact) {
 			if f.Kind == event.ElementClicked {
-				clicks.Inc(f.Pair, f.Clock, f.Element.String(), f.Title, f.Target.String(), sanitizeDestination(f.Destination))
+				clicks.Inc(f.Pair, f.Clock, f.Element.String(), f.Title, f.Target.String(), event.SanitizeDestination(f.Destination))
 			}
 		},
 		Signals:    []Signal{signal("clicks", All(Clicks)).from(event.ElementClicked)},
@@ -52,29 +50,4 @@ func newClicks(d deps) *Module {
 		Breakdowns: []Breakdown{ClickRanking, clickTable},
 		Headlines:  []KPI{AllClicks, AllClicks.groupBy("Clicks by title", ClickTitle)},
 	}
-}
-
-// sanitizeDestination removes the parts of a link destination that may contain personal data or
-// cause unbounded cardinality. For example, "https://user:pw@example.com/a?q=1" becomes
-// "https://example.com/a".
-//
-// It cuts off everything from the first '?', '#' or ';'. It also removes the user info if the
-// destination is a URL, meaning that it starts with "//" or has a colon right before its first
-// "//". The rest stays exactly as the bot sent it.
-func sanitizeDestination(destination string) string {
-	if i := strings.IndexAny(destination, "?#;"); i >= 0 {
-		destination = strings.TrimSuffix(destination[:i], " ")
-	}
-	scheme, rest, ok := strings.Cut(destination, "//")
-	scheme = strings.TrimSpace(scheme) // browsers ignore whitespace in a URL
-	startsLikeURL := scheme == "" || scheme[len(scheme)-1] == ':'
-	if !ok || !startsLikeURL {
-		return destination
-	}
-	host, _, _ := strings.Cut(rest, "/")
-	at := strings.LastIndexByte(host, '@')
-	if at < 0 {
-		return destination // avoids an allocation
-	}
-	return destination[:len(destination)-len(rest)] + rest[at+1:]
 }

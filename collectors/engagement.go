@@ -57,20 +57,20 @@ var (
 		cohort(session.CohortReturning), cohort(session.CohortActive)).lowIsBad().looksBack(EarlierVisits).requires(&userIDSignal)
 	NewUserRate = Ratio("New user rate",
 		"Percentage of active users who used the bot for the first time.",
-		cohort(session.CohortNew),
+		newCohort,
 		cohort(session.CohortActive)).formerly("Share of new users").looksBack(EarlierVisits).requires(&userIDSignal)
 	TotalUsers = Number("Total users",
 		"Number of unique users who interacted with the bot, whether new or returning.",
 		cohort(session.CohortActive))
 	NewUsers = Number("New users",
 		"Number of users who interacted with the bot for the first time.",
-		cohort(session.CohortNew)).looksBack(EarlierVisits)
+		newCohort).looksBack(EarlierVisits)
 	ReturningUsers = Number("Returning users",
 		"Number of users who came back for another visit. A new user who comes back is counted as both new and returning.",
 		cohort(session.CohortReturning)).remark("including new users who came back").looksBack(EarlierVisits)
 	SeenBefore = Number("Distinct users (seen before)",
 		"Number of unique users who are not new, because they had already used the bot before.",
-		cohort(session.CohortActive).Without(cohort(session.CohortNew))).formerly("Distinct users: seen before").
+		cohort(session.CohortActive).Without(newCohort)).formerly("Distinct users: seen before").
 		remark("unique users minus new users").looksBack(EarlierVisits)
 	ReturnVisits = Number("Return visits",
 		"Number of visits by users who had visited before. By default, a new visit starts after a break of at least 30 minutes.",
@@ -79,6 +79,8 @@ var (
 
 // cohort selects the new, returning or active users in the rolling window.
 func cohort(c session.Cohort) Count { return All(UsersCohort).Is("cohort", c) }
+
+var newCohort = cohort(session.CohortNew).ofNewUsers()
 
 func newEngagement(d deps) *Module {
 	cohorts := newCohorts(UsersCohort, d, session.CohortNew, session.CohortReturning, session.CohortActive)

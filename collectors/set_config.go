@@ -16,7 +16,7 @@ type Config struct {
 
 	MaxBots     int // values of the bot label
 	MaxChannels int // values of the channel label
-	MaxClicks   int // distinct (title, destination) combinations per bot and channel
+	MaxClicks   int // titles per bot and channel, and as many further destinations
 	MaxAgents   int // agents per bot and channel
 	MaxCustom   int // custom event keys
 	MaxTopics   int // topics per bot and channel
@@ -32,7 +32,7 @@ type Config struct {
 
 	MaxSeries int // total number of series; at the limit, new label values become metric.Other
 
-	IncludeTest bool // whether to count events whose env is "test"
+	IncludeTest bool // whether to count tests, and staging beside production
 }
 
 // MaxNames is the default limit of topics, tools, segments and similar labels. Names are admitted in the order of their

@@ -18,7 +18,8 @@ var (
 	EventsDuplicate = metric.StreamCounter("bot_events_duplicate_total",
 		"Number of events that were skipped because an event with the same source and id had already been counted.")
 	EventsIgnored = metric.StreamCounter("bot_events_ignored_total",
-		"Number of test events, messages for which the mapping yielded nothing, and help desk or survey events of unknown chats, by reason.",
+		"Number of test and staging events, messages for which the mapping yielded nothing, and help desk or survey events of unknown "+
+			"chats, by reason.",
 		metric.EnumLabel[ignoreReason]("reason"))
 	EventsWaiting = metric.StreamGauge("bot_events_waiting",
 		"Number of help desk or survey events that wait for their chat. They are counted when it arrives, or ignored after seven days.")
@@ -68,7 +69,7 @@ var (
 type ignoreReason uint8
 
 const (
-	ignoredTest        ignoreReason = iota + 1 // the event's env is "test"
+	ignoredTest        ignoreReason = iota + 1 // a test, or staging beside production
 	ignoredMapping                             // the mapping yielded nothing
 	ignoredUnknownChat                         // see event.Event.Stray
 )

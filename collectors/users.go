@@ -26,7 +26,7 @@ var (
 	UsersByBrowser = UniqueUsers.groupBy("Unique users by browser", Browser)
 	FirstTimeUsers = Number("First-time users",
 		"Number of users who interacted with the bot for the first time during the selected period.",
-		All(UsersNew)).formerly("Users seen for the first time").looksBack(EarlierVisits)
+		All(UsersNew).ofNewUsers()).formerly("Users seen for the first time").looksBack(EarlierVisits)
 )
 
 var userTable = breakdown("Devices and browsers", "The same person on another device or browser is counted as another user.",

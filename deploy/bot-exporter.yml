@@ -7,7 +7,8 @@ events:
   #type_prefix: bot.
   # Maximum size of an event in bytes. Larger events are rejected.
   #max_bytes: 65536
-  # Whether to count test events, which have the field env set to test.
+  # Whether to count the events whose field env is test, and those from the staging or development
+  # copy of a bot that also runs in production.
   #include_test: false
 
 chats:
@@ -87,8 +88,8 @@ limits:
   #devices: 20
   # Maximum number of values of the browser label, including browsers detected from the user agent.
   #browsers: 50
-  # Maximum number of combinations of the title and destination labels of clicks, per bot and
-  # channel.
+  # Maximum number of click titles per bot and channel, and of destinations besides the first of
+  # each title.
   #clicks: 1000
   # Maximum number of AI agent and workflow names (the agent label) per bot and channel.
   #agents: 1000

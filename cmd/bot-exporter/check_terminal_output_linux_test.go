@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -65,4 +66,18 @@ func TestBackupIsNotWrittenToATerminal(t *testing.T) {
 	require.Equal(t, 2, code)
 	require.Equal(t, "bot-exporter: cannot write a backup to a terminal; redirect the output with > backup.tar, and run kubectl exec or "+
 		"docker exec without -t\n", errOut.String())
+}
+
+func TestBackupIsReadableOnlyByItsOwner(t *testing.T) {
+	_, dir := stoppedExporter(t)
+	out, err := os.Create(filepath.Join(t.TempDir(), "backup.tar"))
+	require.NoError(t, err)
+	defer out.Close()
+	require.NoError(t, out.Chmod(0o644))
+
+	require.Zero(t, run(t.Context(), []string{"checkpoint", "backup", "--storage.path=" + dir}, nil, out, io.Discard))
+
+	info, err := out.Stat()
+	require.NoError(t, err)
+	require.EqualValues(t, 0o600, info.Mode().Perm())
 }

@@ -99,6 +99,9 @@ func backupCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, errors.New("cannot write a backup to a terminal; redirect the output with > backup.tar, and run kubectl exec or " +
 				"docker exec without -t")
 		}
+		if err := restrictToOwner(std.Out); err != nil {
+			return 1, fmt.Errorf("failed to restrict access to the backup: %w; write it to a file that you own", err)
+		}
 		info, err := storage.Backup(cli.CheckpointDir(*dir), std.Out, func(err error) { printSkipped(std.Err, err) })
 		switch {
 		case errors.Is(err, fs.ErrNotExist), errors.Is(err, engine.ErrNoCheckpoint):
@@ -110,6 +113,19 @@ func backupCommand(app *kingpin.Application) (string, cli.Command) {
 		describeBackup(std.Err, info)
 		return 0, nil
 	}
+}
+
+// restrictToOwner keeps other users from reading the file to which the shell has redirected the output.
+func restrictToOwner(out io.Writer) error {
+	file, ok := out.(*os.File)
+	if !ok {
+		return nil
+	}
+	info, err := file.Stat()
+	if err != nil || !info.Mode().IsRegular() || info.Mode()&0o077 == 0 {
+		return err
+	}
+	return file.Chmod(0o600)
 }
 
 // printSkipped reports a damaged file that a backup or a restore has left out.

@@ -267,7 +267,8 @@ var kpiRules = map[string]func(*referencePeriod) float64{
 		return (c.increase("bot_csat_votes", `score="4"`) + c.increase("bot_csat_votes", `score="5"`)) / votes
 	},
 	"Response rate of surveys": func(c *referencePeriod) float64 {
-		return c.increase("bot_csat_score_count") / c.increase("bot_csat_offered_total")
+		unoffered := c.increase("bot_csat_unoffered_total", `stage="rated"`) - c.increase("bot_csat_unoffered_total", `stage="offered_later"`)
+		return (c.increase("bot_csat_score_count") - unoffered) / c.increase("bot_csat_offered_total")
 	},
 
 	"Messages by weekday": func(c *referencePeriod) float64 {
@@ -373,10 +374,12 @@ var kpiRules = map[string]func(*referencePeriod) float64{
 	"Segments, Containment rate": func(c *referencePeriod) float64 {
 		return segmentChats(c, "contained", "resolved") / engagedWithSegment(c)
 	},
-	"Segments, Escalation rate":  func(c *referencePeriod) float64 { return segmentChats(c, "escalated") / engagedWithSegment(c) },
-	"Segments, Abandonment rate": func(c *referencePeriod) float64 { return segmentChats(c, "abandoned") / engagedWithSegment(c) },
-	"Segments, Engaged chats":    engagedWithSegment,
-	"Segments, Votes":            segmentVotes,
+	"Segments, Escalation rate": func(c *referencePeriod) float64 { return segmentChats(c, "escalated") / engagedWithSegment(c) },
+	"Segments, Abandonment rate": func(c *referencePeriod) float64 {
+		return segmentChats(c, "abandoned") / (engagedWithSegment(c) + segmentChats(c, "transferred"))
+	},
+	"Segments, Engaged chats": engagedWithSegment,
+	"Segments, Votes":         segmentVotes,
 	"Segments, CSAT score": func(c *referencePeriod) float64 {
 		points := c.increase("bot_segment_csat_points_total", c.itemLabels("segment")...)
 		points += c.increase("bot_segment_csat_changed_points_total", c.itemLabels("segment", `direction="up"`)...)

@@ -214,6 +214,7 @@ func TestReportQueriesFollowThePrometheusFlags(t *testing.T) {
 			}
 		}
 		merged := strings.Count(query, "max without (instance, pod) (increase(")
+		merged += strings.Count(query, "bottomk without (instance, pod) (1, increase(bot_users_new_total")
 		assert.Equal(t, strings.Count(query, "increase("), merged, query)
 		sums.Add(int64(merged))
 		series := `{"status":"success","data":{"resultType":"%s","result":[{"metric":{},"%s":%s}]}}`

@@ -50,6 +50,7 @@ func simulateCommand(app *kingpin.Application) (string, cli.Command) {
 		"Requires --outage-length. 0s disables outages.").Default("0s").DurationVar(&sim.OutageEvery)
 	cmd.Flag("outage-length", "Duration of each outage in simulated time, such as 20m. Must be shorter than --outage-every.").Default("0s").
 		DurationVar(&sim.OutageLength)
+	force := cmd.Flag("force", "Publish even if the stream has real events. Simulated events cannot be removed from the KPIs.").Bool()
 	behavior := addBehaviorFlags(cmd)
 	cmd.Flag("incident", simulate.IncidentHelp).PlaceHolder("KIND@START/LENGTH").SetValue((*simulate.Incidents)(&sim.Incidents))
 	return cmd.FullCommand(), func(ctx context.Context, std console.Stdio) (int, error) {
@@ -84,7 +85,9 @@ func simulateCommand(app *kingpin.Application) (string, cli.Command) {
 		// A pattern such as bot.events.*.*.* selects partitioned publishing, with wildcards for
 		// bot, channel and user. The NATS server then chooses the stream for each event, so no
 		// particular stream is expected.
+		checked := source
 		if strings.Count(pattern, "*") == 3 {
+			checked.Stream += "_0" // Users are spread evenly, so the first partition stands for all.
 			pattern, pace.Keyed = strings.CutSuffix(pattern, ".*")
 			source.Stream = ""
 		}
@@ -102,6 +105,11 @@ func simulateCommand(app *kingpin.Application) (string, cli.Command) {
 		defer nc.Close()
 		if !nc.IsConnected() { // Publishing fails only when the first event is due, which can take a while.
 			log.Warn("failed to connect to NATS; retrying", "hint", jetstream.UnreachableRemedy+", or print the events with --output=-")
+		}
+		if !*force {
+			if err := cli.CheckOnlySimulated(ctx, nc, checked); err != nil {
+				return 1, err
+			}
 		}
 		return 0, cli.PublishSimulated(ctx, simulate.New(sim), pace, nc, source.Stream, log)
 	}

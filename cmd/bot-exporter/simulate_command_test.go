@@ -56,6 +56,35 @@ func TestSimulatePublishesOnlyToTheSelectedStream(t *testing.T) {
 }
 
 // The server chooses the stream of a partition, so the stream's name need not match --nats.stream.
+func TestSimulateRefusesAStreamWithRealEvents(t *testing.T) {
+	url, nc := startBroker(t)
+	js, err := nc.JetStream()
+	require.NoError(t, err)
+	_, err = js.AddStream(&nats.StreamConfig{Name: "CHATS", Subjects: []string{"chat.>"}})
+	require.NoError(t, err)
+	simulate := func(flags ...string) (int, string) {
+		common := []string{"simulate", "--nats.url=" + url, "--nats.stream=CHATS", "--nats.subjects=chat.>", "--events=5", "--rate=10000"}
+		code, _, text := runCommand(t, "", append(common, flags...)...)
+		return code, text
+	}
+	for _, seed := range []string{"--seed=1", "--seed=2"} {
+		code, text := simulate(seed)
+		require.Zero(t, code, text)
+	}
+	_, err = js.Publish("chat.shop.web", []byte(`{"text": "Hello"}`))
+	require.NoError(t, err)
+
+	code, text := simulate("--seed=3", "--force")
+	require.Zero(t, code, text)
+	code, text = simulate("--seed=4")
+
+	require.Equal(t, 1, code)
+	require.Contains(t, text, "stream CHATS has real events")
+	info, err := js.StreamInfo("CHATS")
+	require.NoError(t, err)
+	require.EqualValues(t, 16, info.State.Msgs)
+}
+
 func TestSimulateFillsAThirdWildcardWithThePartitionKey(t *testing.T) {
 	url, nc := startBroker(t)
 	js, err := nc.JetStream()
@@ -173,7 +202,7 @@ func TestEveryFlagOfSimulate(t *testing.T) {
 	}
 	// These flags need no entry in the table above. They either do not affect the events, or are
 	// tested together with another flag.
-	covered := []string{"output", "rate", "speed", "ai", "outage-length", "log.level", "log.format", "help"}
+	covered := []string{"output", "force", "rate", "speed", "ai", "outage-length", "log.level", "log.format", "help"}
 	for flag, hasEffect := range rows {
 		t.Run(flag, func(t *testing.T) {
 			require.True(t, hasEffect(runSimulate(t, "--"+flag)), "--%s", flag)

@@ -52,6 +52,18 @@ func (w *Writer) Bool(v bool) {
 	}
 }
 
+// Flags appends two booleans as one number. It can replace [Writer.Bool] for the first without a new version of a section.
+func (w *Writer) Flags(first, second bool) {
+	var bits uint64
+	if first {
+		bits |= 1
+	}
+	if second {
+		bits |= 2
+	}
+	w.Uint(bits)
+}
+
 // String appends the length and the bytes of s.
 func (w *Writer) String(s string) {
 	w.Uint(uint64(len(s)))
@@ -162,6 +174,13 @@ func (r *Reader) Word() uint64 {
 
 // Bool reads one byte.
 func (r *Reader) Bool() bool { return r.Uint() == 1 }
+
+// Flags reads the output of [Writer.Flags].
+func (r *Reader) Flags(first, second *bool) {
+	bits := r.Uint()
+	*first = bits&1 != 0
+	*second = bits&2 != 0
+}
 
 // Len reads the length of a list. The size argument is the minimum number of bytes per element. Len
 // fails if the remaining bytes cannot hold the list, so that a corrupt length cannot cause a huge

@@ -3,6 +3,7 @@ package event
 import (
 	"encoding/json/jsontext"
 	"strconv"
+	"strings"
 	"time"
 	"unicode/utf8"
 )
@@ -34,6 +35,25 @@ func (e *Event) AppendJSON(dst []byte, prefix string) []byte {
 	dst = append(dst, `,"data":`...)
 	dst = e.AppendData(dst)
 	return append(dst, '}')
+}
+
+// AppendSanitized appends e, the event that d has just decoded, with nothing but its known fields and a sanitized destination.
+// It keeps the names of the unknown data fields, except those for message text, so that misspellings can still be found.
+func (d *Decoder) AppendSanitized(dst []byte, e Event) []byte {
+	e.Destination = SanitizeDestination(e.Destination)
+	dst = e.AppendJSON(dst, d.prefix)
+	dst = dst[:len(dst)-len("}}")]
+	for _, u := range d.raw.unknown {
+		m, isWellKnown := LookupMisnamed(e.Kind, u.key)
+		isForText := isWellKnown && m.Field == ""
+		isName := isPlain(strings.ToLower(u.key), "_-.") // A key can also be an email address or a phone number.
+		if u.in != dataNames || isForText || !isName {
+			continue
+		}
+		dst = appendText(append(dst, ','), u.key)
+		dst = append(dst, `:""`...)
+	}
+	return append(dst, "}}"...)
 }
 
 // AppendData appends only the data object of e to dst. This is the payload of a binary-mode

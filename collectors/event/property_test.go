@@ -78,6 +78,7 @@ func drawEvent(t *rapid.T) Event {
 	if e.Kind == EvaluationGiven && e.Label == "" && !e.HasGrade {
 		e.HasGrade = true
 	}
+	e.Error = ErrorType(e.Error)
 	return e
 }
 

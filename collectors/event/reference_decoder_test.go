@@ -87,6 +87,7 @@ func oracle(header map[string][]string, payload []byte) (e Event, verdict string
 // but implements the rules for each type independently.
 func oracleData(d *fieldReader, e *Event) {
 	d.fields("data", e)
+	e.Error = ErrorType(e.Error)
 	switch {
 	case e.Kind == EvaluationGiven && e.Label == "" && !e.HasGrade:
 		d.fail("missing_field", "label")

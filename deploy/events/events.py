@@ -42,8 +42,8 @@ class Common(TypedDict):
     chat keeps its first segment, so you need the field only in the first event of each chat. Only the first 128 bytes are used, and values
     other than strings and numbers are ignored."""
     env: NotRequired[str]
-    """Environment that sent the event. If the value is `test` in any letter case, the event is ignored unless the setting
-    `events.include_test` is enabled."""
+    """Environment that sent the event. Events from `test` are ignored. Events from `staging`, `dev`, `qa` and similar environments are
+    ignored once the bot also sends events from production, or without an environment. The setting `events.include_test` counts them all."""
     language: NotRequired[str]
     """Language of the chat, such as `de-CH`."""
 
@@ -99,7 +99,8 @@ class MessageBot(Common):
     """ID of the message that was sent or rated, not its text. If a message is streamed in parts or edited, use the same ID each time so
     that it is counted once."""
     fallback: NotRequired[bool]
-    """Whether the message is a fallback, which means that the bot did not understand the user."""
+    """Whether the message is a fallback, which means that the bot did not understand the user. Send `false` too, because the fallback rate
+    leaves out a channel that has never sent this field."""
     reviewable: NotRequired[bool]
     """Whether the user can rate this response."""
     proactive: NotRequired[bool]
@@ -203,8 +204,8 @@ class ElementClicked(Common):
     target: NotRequired[Literal["answer", "url", "phone", "email", "other"]]
     """Type of destination that the element leads to."""
     destination: NotRequired[str]
-    """Destination of the element, such as a URL. The exporter removes the first `?`, `#` or `;` and everything after it. It also removes
-    any user name and password from a URL."""
+    """Destination of the element, such as a URL. The exporter removes the first `?`, `#` or `;` and everything after it. It also removes a
+    URL's user name and password, and replaces tokens and long numbers in the path with `*`."""
     operator: NotRequired[bool]
     """Whether the element is the button that requests a human agent."""
 
@@ -277,7 +278,8 @@ class LlmCalled(Common):
     time_to_first_chunk: NotRequired[float]
     """Time to first token, in seconds. This is the time from the start of the call until the first chunk of a streamed response arrived."""
     error: NotRequired[str]
-    """Type of error if the call failed, such as `timeout`. Omit this field if the call succeeded."""
+    """Type of error if the call failed, such as `timeout`. Omit this field if the call succeeded; values such as `None` and `null` also
+    mean success. Text that looks like a message, for example with more than three words, counts as `_OTHER`."""
     cost: NotRequired[float]
     """Cost of the call in the given `currency`, rounded to nine decimal places. Send 0 if the call was free, and omit this field if the
     cost is unknown."""
@@ -300,7 +302,8 @@ class ToolCalled(Common):
     duration: NotRequired[float]
     """Duration of the call, in seconds."""
     error: NotRequired[str]
-    """Type of error if the call failed, such as `timeout`. Omit this field if the call succeeded."""
+    """Type of error if the call failed, such as `timeout`. Omit this field if the call succeeded; values such as `None` and `null` also
+    mean success. Text that looks like a message, for example with more than three words, counts as `_OTHER`."""
     agent: NotRequired[Agent]
     """The AI agent or workflow that ran, made the call, or wrote the response."""
 

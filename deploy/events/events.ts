@@ -27,7 +27,7 @@ export interface Common {
   topic?: string | undefined;
   /** Group that the chat belongs to, such as a customer, a plan or a region. It becomes a label value, so it must not identify a person. A chat keeps its first segment, so you need the field only in the first event of each chat. Only the first 128 bytes are used, and values other than strings and numbers are ignored. */
   segment?: string | number | undefined;
-  /** Environment that sent the event. If the value is `test` in any letter case, the event is ignored unless the setting `events.include_test` is enabled. */
+  /** Environment that sent the event. Events from `test` are ignored. Events from `staging`, `dev`, `qa` and similar environments are ignored once the bot also sends events from production, or without an environment. The setting `events.include_test` counts them all. */
   env?: string | undefined;
   /** Language of the chat, such as `de-CH`. */
   language?: string | undefined;
@@ -73,7 +73,7 @@ export interface MessageBot extends Common {
   user?: string | undefined;
   /** ID of the message that was sent or rated, not its text. If a message is streamed in parts or edited, use the same ID each time so that it is counted once. */
   message?: string | undefined;
-  /** Whether the message is a fallback, which means that the bot did not understand the user. */
+  /** Whether the message is a fallback, which means that the bot did not understand the user. Send `false` too, because the fallback rate leaves out a channel that has never sent this field. */
   fallback?: boolean | undefined;
   /** Whether the user can rate this response. */
   reviewable?: boolean | undefined;
@@ -159,7 +159,7 @@ export interface ElementClicked extends Common {
   title?: string | undefined;
   /** Type of destination that the element leads to. */
   target?: "answer" | "url" | "phone" | "email" | "other" | undefined;
-  /** Destination of the element, such as a URL. The exporter removes the first `?`, `#` or `;` and everything after it. It also removes any user name and password from a URL. */
+  /** Destination of the element, such as a URL. The exporter removes the first `?`, `#` or `;` and everything after it. It also removes a URL's user name and password, and replaces tokens and long numbers in the path with `*`. */
   destination?: string | undefined;
   /** Whether the element is the button that requests a human agent. */
   operator?: boolean | undefined;
@@ -223,7 +223,7 @@ export interface LlmCalled extends Common {
   duration?: number | undefined;
   /** Time to first token, in seconds. This is the time from the start of the call until the first chunk of a streamed response arrived. */
   time_to_first_chunk?: number | undefined;
-  /** Type of error if the call failed, such as `timeout`. Omit this field if the call succeeded. */
+  /** Type of error if the call failed, such as `timeout`. Omit this field if the call succeeded; values such as `None` and `null` also mean success. Text that looks like a message, for example with more than three words, counts as `_OTHER`. */
   error?: string | undefined;
   /** Cost of the call in the given `currency`, rounded to nine decimal places. Send 0 if the call was free, and omit this field if the cost is unknown. */
   cost?: number | undefined;
@@ -243,7 +243,7 @@ export interface ToolCalled extends Common {
   tool: string;
   /** Duration of the call, in seconds. */
   duration?: number | undefined;
-  /** Type of error if the call failed, such as `timeout`. Omit this field if the call succeeded. */
+  /** Type of error if the call failed, such as `timeout`. Omit this field if the call succeeded; values such as `None` and `null` also mean success. Text that looks like a message, for example with more than three words, counts as `_OTHER`. */
   error?: string | undefined;
   /** The AI agent or workflow that ran, made the call, or wrote the response. */
   agent?: Agent | undefined;

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"strconv"
+	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -62,3 +63,6 @@ func restoreOwnMaxBytes(c *jetstream.StreamConfig) bool {
 	delete(c.Metadata, ownMaxBytesKey)
 	return true
 }
+
+// Oldest returns the time at which the stream's first message was stored.
+func (r Retention) Oldest() time.Time { return r.info.State.FirstTime }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -12,7 +13,8 @@ import (
 
 // Publisher publishes messages to a stream asynchronously. It is not safe for concurrent use.
 type Publisher struct {
-	Stream string // the stream that must store the messages; empty allows any stream
+	Header nats.Header // is sent with every message; may be nil
+	Stream string      // the stream that must store the messages; empty allows any stream
 
 	js          jetstream.JetStream
 	failed      chan error
@@ -58,7 +60,7 @@ func (p *Publisher) Publish(ctx context.Context, subject, id string, data []byte
 	if p.Stream != "" {
 		opts = append(opts, jetstream.WithExpectStream(p.Stream))
 	}
-	_, err := p.js.PublishAsync(subject, data, opts...)
+	_, err := p.js.PublishMsgAsync(&nats.Msg{Subject: subject, Header: maps.Clone(p.Header), Data: data}, opts...)
 	switch {
 	case err == nil:
 		return nil

@@ -62,9 +62,6 @@ func appendConverted(dst []byte, name string, value any) []byte {
 	return appendUnchanged(dst, value)
 }
 
-// otherError is OpenTelemetry's name for an error of an unknown type.
-const otherError = "_OTHER"
-
 // errorType returns a valid value for the field error, or nil for success. Rejecting the event would hide exactly the failed calls.
 func errorType(value any) any {
 	switch v := value.(type) {
@@ -72,24 +69,24 @@ func errorType(value any) any {
 		if !v {
 			return nil
 		}
-		return otherError
+		return event.OtherError
 	case map[string]any:
 		if len(v) == 0 {
 			return nil
 		}
-		return otherError
+		return event.OtherError
 	case []any:
 		if !slices.ContainsFunc(v, isError) {
 			return nil
 		}
-		return otherError
+		return event.OtherError
 	}
 	text, _ := scalarText(value)
 	if text == "0" && value != "0" {
 		return nil
 	}
-	if encoded := string([]rune(text)); len(encoded) > event.MaxName { // Replacing invalid UTF-8 makes a text longer.
-		return otherError
+	if len(text) > event.MaxName { // A stack trace could exceed the size limit of an event.
+		return event.ErrorType(text)
 	}
 	return value
 }

@@ -15,7 +15,7 @@ func TestNoValueOfErrorCostsTheCall(t *testing.T) {
 	longest := strings.Repeat("x", event.MaxName)
 	for value, want := range map[string]string{
 		`null`: "", `""`: "", `false`: "", `0`: "", `{}`: "", `[]`: "", `[null]`: "", `["",false,0,{},[]]`: "",
-		`"timeout"`: "timeout", `503`: "503", `"0"`: "0", `"false"`: "false", `"` + longest + `"`: longest,
+		`"timeout"`: "timeout", `503`: "503", `"0"`: "", `"None"`: "", `"` + longest + `"`: longest,
 		`true`: "_OTHER", `{"code":1}`: "_OTHER", `["a"]`: "_OTHER", `[null,"a"]`: "_OTHER", `"x` + longest + `"`: "_OTHER",
 		`"` + longest[1:] + "\xc3" + `"`: "_OTHER",
 	} {

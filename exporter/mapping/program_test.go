@@ -54,3 +54,13 @@ func TestLoadReadsFilesAsEditorsSaveThem(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, strings.Replace(program, "ü", "\uFFFD", 1), p.Text())
 }
+
+func TestMappingMustBeUTF8(t *testing.T) {
+	_, err := Load(testutil.TempFile(t, "mapping.jq", "{type: \"message.bot\",\n fallback: (.intent == \"#unverst\xe4ndlich\")}"))
+	require.ErrorContains(t, err, "line 2 is not valid UTF-8")
+}
+
+func TestNonBreakingSpaceIsNamed(t *testing.T) {
+	_, err := Parse("{type:\u00a0.kind}")
+	require.ErrorContains(t, err, "non-breaking space")
+}

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/util/timetext"
 )
 
@@ -50,9 +52,10 @@ func parseTime(value any, zones *timetext.Resolver) (readings, bool) {
 	return r, hasInstant && r.utc.Unix() >= timetext.MinUnix && r.utc.Unix() < timetext.MaxUnix
 }
 
-// chooseZone moves the times without a zone from UTC to the exporter's zone, if that is nearer to the stored time. The newest time
-// decides for the whole message, because the first turns of a transcript can be hours old.
-func (t *Translator) chooseZone(stored int64) {
+// chooseZone reads the times without a zone in UTC or in the exporter's zone, whichever is nearer to the stored time. The newest
+// time decides for the whole message, because the first turns of a transcript can be hours old. The counting can still choose the
+// earlier reading, because it knows the stream's other messages.
+func (t *Translator) chooseZone(m *stream.Message) {
 	var newest readings
 	for i := range t.outputs {
 		if r := t.outputs[i].time; r.isAmbiguous() && r.utc.After(newest.utc) {
@@ -62,19 +65,27 @@ func (t *Translator) chooseZone(stored int64) {
 	if !newest.isAmbiguous() {
 		return
 	}
-	if stored == 0 {
+	if m.Time == 0 {
 		t.assumedUTC = true
 		return
 	}
-	at := time.Unix(0, stored)
-	if nearer(at, newest.utc, nearer(at, newest.local, newest.again)).Equal(newest.utc) {
-		return
+	at := time.Unix(0, m.Time)
+	chosen := nearer(at, newest.utc, nearer(at, newest.local, newest.again))
+	choice := event.ZoneChoice{Delay: at.Sub(chosen)}
+	if m.Cursor != nil {
+		choice.Stream = m.Cursor.Parts[m.Cursor.Origin].Stream
 	}
 	for i := range t.outputs {
-		if out := &t.outputs[i]; out.time.isAmbiguous() {
+		out := &t.outputs[i]
+		if !out.time.isAmbiguous() {
+			continue
+		}
+		local := nearer(at, out.time.local, out.time.again)
+		out.zone = choice
+		out.zone.Earlier = min(local.UnixNano(), out.time.utc.UnixNano())
+		if !chosen.Equal(newest.utc) {
 			var buffer [len(time.RFC3339Nano)]byte
-			text := appendTime(buffer[:0], nearer(at, out.time.local, out.time.again))
-			copy(out.Payload[out.timeOffset:], text) // Only digits change, so the new text fits exactly.
+			copy(out.Payload[out.timeOffset:], appendTime(buffer[:0], local)) // Only digits change, so the new text fits exactly.
 		}
 	}
 }

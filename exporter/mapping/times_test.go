@@ -1,12 +1,15 @@
 package mapping
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -80,6 +83,55 @@ func TestWithoutAStoredTimeUTCIsAssumedAndReportedIfTheZoneDiffers(t *testing.T)
 			d := decoderIn(t, c.zone)
 			assert.Equal(t, "09:00:00", utcTimes(t, d, &stream.Message{Data: []byte(`["` + c.time + `"]`)}))
 			assert.Len(t, d.ZoneWarnings(), c.warnings)
+		})
+	}
+}
+
+func TestLateMessagesFollowTheZoneOfPromptMessages(t *testing.T) {
+	const berlin, newYork = "Europe/Berlin", "America/New_York"
+	type message struct {
+		kind        string // a transcript has two messages of an agent
+		isUTC       bool
+		minutesLate time.Duration
+	}
+	local, utc := message{kind: "message.user"}, message{kind: "message.user", isUTC: true}
+	desk := message{kind: "handover.accepted", isUTC: true}
+	for name, c := range map[string]struct {
+		zone     string
+		messages []message
+	}{
+		"transcript after the zone's offset": {berlin, []message{local, {"transcript", false, 60}, {"transcript", false, 300}}},
+		"first transcript":                   {berlin, []message{{"transcript", false, 32}}},
+		"hourly export":                      {berlin, []message{local, {"handover.accepted", false, 10}, {"handover.accepted", false, 60}}},
+		"backlog":                            {berlin, []message{local, {"handover.accepted", false, 70}, {"handover.accepted", false, 60}}},
+		"late UTC in the east":               {berlin, []message{utc, {"transcript", true, 60}, {"message.user", true, 200}}},
+		"late UTC in the west":               {newYork, []message{utc, {"transcript", true, 300}, {"message.user", true, 400}}},
+		"late local times in the west":       {newYork, []message{local, {"transcript", false, 300}}},
+		"a help desk in UTC is late once":    {berlin, []message{local, local, local, desk, desk, {desk.kind, true, 10}, desk, local}},
+		"two prompt services":                {berlin, []message{local, local, local, utc, local, utc}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			zone, err := time.LoadLocation(c.zone)
+			require.NoError(t, err)
+			d := NewDecoder(parseProgram(t, `.[] | `+chat+`{type, time}`), event.Config{Zone: zone})
+			set := collectors.New(collectors.Defaults())
+			stored := time.Date(2026, 12, 21, 12, 0, 0, 0, time.UTC)
+			for i, m := range c.messages {
+				happened := stored.Add(-m.minutesLate * time.Minute)
+				written := happened.In(zone)
+				if m.isUTC {
+					written = happened
+				}
+				data := fmt.Sprintf(`{"type": %q, "time": %q}`, m.kind, written.Format(time.DateTime))
+				if m.kind == "transcript" {
+					data = strings.ReplaceAll(data+","+data, "transcript", "message.operator")
+				}
+				for _, r := range d.Decode(&stream.Message{Time: stored.UnixNano(), Data: []byte("[" + data + "]")}) {
+					set.Apply(stored.UnixNano(), &r.Event, r.Reject)
+					assert.Equal(t, happened, time.Unix(0, r.Event.Time).UTC(), "message %d", i)
+				}
+				set = set.Reconfigure(collectors.Defaults()) // saves and loads the state
+			}
 		})
 	}
 }

@@ -2,6 +2,7 @@ package receive
 
 import (
 	"encoding/base64"
+	"encoding/json"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -13,7 +14,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
 func TestMissingCostIsAddedFromPriceList(t *testing.T) {
@@ -29,41 +29,35 @@ func TestMissingCostIsAddedFromPriceList(t *testing.T) {
 	dataFor := func(model string) string { return strings.Replace(data, "MODEL", model, 1) }
 	inBase64 := base64.StdEncoding.EncodeToString([]byte(dataFor("gpt-5")))
 	onAzure := strings.Replace(dataFor("gpt-5"), "openai", "Azure OpenAI", 1)
-	var want []string
-	for _, c := range []struct {
+	asBase64 := strings.NewReplacer(`"data"`, `"datacontenttype":"application/json","data_base64"`).Replace
+	with := func(field string) string { return strings.Replace(dataFor("gpt-5"), " }", ","+field+"}", 1) }
+	for i, c := range []struct {
 		name, body string
 		header     []string
-		want       string // the stored payload; empty if it equals body
+		want       string // the stored cost; empty if there is none
 	}{
-		{"structured", call("1", dataFor("gpt-5")), nil, call("1", strings.Replace(dataFor("gpt-5"), "{", `{"cost":0.0015,`, 1))},
-		{"binary", dataFor("gpt-5"), []string{"Ce-Specversion", "1.0", "Ce-Id", "b", "Ce-Source", "/b", "Ce-Type", "bot.llm.called"}, strings.Replace(dataFor("gpt-5"), "{", `{"cost":0.0015,`, 1)},
-		{"provider with its own price", call("12", onAzure), nil, call("12", strings.Replace(onAzure, "{", `{"cost":0.003,`, 1))},
-		{"free", call("3", dataFor("free")), nil, call("3", strings.Replace(dataFor("free"), "{", `{"cost":0,`, 1))},
-		{"null", call("4", strings.Replace(dataFor("gpt-5"), " }", `,"cost": null}`, 1)), nil, call("4", strings.Replace(dataFor("gpt-5"), " }", `,"cost": 0.0015}`, 1))},
-		{"given", call("5", strings.Replace(dataFor("gpt-5"), " }", `,"cost": 0}`, 1)), nil, ""},
-		{"in base64", strings.Replace(call("6", `"`+inBase64+`"`), `"data"`, `"datacontenttype":"application/json","data_base64"`, 1), nil,
-			strings.Replace(call("6", `"`+base64.StdEncoding.EncodeToString([]byte(strings.Replace(dataFor("gpt-5"), "{", `{"cost":0.0015,`, 1)))+`"`), `"data"`, `"datacontenttype":"application/json","data_base64"`, 1)},
-		{"null and base64", strings.Replace(call("6b", `"`+inBase64+`"`), `"data"`, `"data":null,"datacontenttype":"application/json","data_base64"`, 1), nil,
-			strings.Replace(call("6b", `"`+base64.StdEncoding.EncodeToString([]byte(strings.Replace(dataFor("gpt-5"), "{", `{"cost":0.0015,`, 1)))+`"`), `"data"`, `"data":null,"datacontenttype":"application/json","data_base64"`, 1)},
+		{"structured", call("1", dataFor("gpt-5")), nil, "0.0015"},
+		{"binary", dataFor("gpt-5"), []string{"Ce-Specversion", "1.0", "Ce-Id", "b", "Ce-Source", "/b", "Ce-Type", "bot.llm.called"}, "0.0015"},
+		{"provider with its own price", call("12", onAzure), nil, "0.003"},
+		{"free", call("3", dataFor("free")), nil, "0"},
+		{"null", call("4", with(`"cost": null`)), nil, "0.0015"},
+		{"given", call("5", with(`"cost": 0`)), nil, "0"},
+		{"in base64", asBase64(call("6", `"`+inBase64+`"`)), nil, "0.0015"},
+		{"null and base64", `{"data":null,` + asBase64(call("6b", `"`+inBase64+`"`))[1:], nil, "0.0015"},
 		{"no price", call("7", dataFor("new")), nil, ""},
 		{"no price again", call("8", dataFor("new")), nil, ""},
 		{"no tokens", call("9", strings.Replace(strings.Replace(dataFor("gpt-5"), "1000", "0", 1), "50", "0", 1)), nil, ""},
-		{"other currency", call("10", strings.Replace(dataFor("gpt-5"), " }", `,"currency":"EUR"}`, 1)), nil, ""},
+		{"other currency", call("10", with(`"currency":"EUR"`)), nil, ""},
 		{"not an LLM call", messageEvent, nil, ""},
-		{"cost would exceed the size limit", strings.Replace(call("11", dataFor("gpt-5")), "{", `{"note":"`+strings.Repeat("x", event.DefaultMaxSize-len(call("11", dataFor("gpt-5")))-len(`"note":"",`))+`",`, 1), nil, ""},
+		{"at the size limit", call("11", with(`"note":"`+strings.Repeat("x", event.DefaultMaxSize-len(call("11", with(`"note":""`))))+`"`)), nil, "0.0015"},
 	} {
 		resp := r.post("/", c.body, c.header...)
 		require.Equal(t, http.StatusAccepted, resp.Code, "%s: %s", c.name, resp.Body)
-		if c.want == "" {
-			c.want = c.body
-		}
-		want = append(want, c.want)
-	}
-	require.Equal(t, strings.Join(want, "\n")+"\n", r.Payloads())
-	decoder := event.NewDecoder(event.Config{})
-	for _, m := range r.Stored() {
-		var e event.Event
-		require.NoError(t, decoder.Decode(m.Header, m.Data, &e))
+		m := r.Stored()[i]
+		var stored struct{ Data struct{ Cost json.Number } }
+		require.NoError(t, json.Unmarshal(m.Data, &stored))
+		require.Equal(t, c.want, stored.Data.Cost.String(), c.name)
+		require.NoError(t, event.NewDecoder(event.Config{}).Decode(m.Header, m.Data, new(event.Event)))
 	}
 	require.Contains(t, r.do(http.MethodGet, "/metrics", "").Body.String(), `bot_exporter_receive_unpriced_calls_total{model="new"} 2`+"\n")
 }
@@ -82,32 +76,7 @@ func TestCallWithAMissingPriceIsUnpricedAndLoggedOnce(t *testing.T) {
 		require.Equal(t, http.StatusAccepted, resp.Code, resp.Body)
 	}
 	require.Equal(t, 1, strings.Count(r.Payloads(), `"cost"`), "only the embeddings call has a cost")
-	require.Contains(t, string(r.Stored()[3].Data), `"cost":0.001,`)
+	require.Contains(t, string(r.Stored()[3].Data), `"cost":0.001}`)
 	require.Contains(t, r.do(http.MethodGet, "/metrics", "").Body.String(), `bot_exporter_receive_unpriced_calls_total{model="m"} 2`+"\n")
 	require.Equal(t, 1, strings.Count(log.String(), "output_cost_per_token is missing"), log.String())
-}
-
-// FuzzWithCost checks that withCost sets the cost of any valid event and changes no other field.
-func FuzzWithCost(f *testing.F) {
-	const data = `{"bot":"shop","channel":"web","provider":"openai","model":"gpt-5" , "note":{"cost":1,"data":[]}}`
-	f.Add(`{"specversion":"1.0","id":"1","source":"/b","type":"bot.llm.called", "data" : ` + data + `}`)
-	f.Add(`{"specversion":"1.0","id":"1","source":"/b","type":"bot.llm.called","data_base64":"` + base64.StdEncoding.EncodeToString([]byte(data)) + `"}`)
-	f.Add(`{"data":null,"specversion":"1.0","id":"1","source":"/b","type":"bot.llm.called","data_base64":"` + base64.StdEncoding.EncodeToString([]byte(data)) + `"}`)
-	f.Add(strings.Replace(`{"data":DATA,"specversion":"1.0","id":"1","source":"/b","type":"bot.llm.called"}`, "DATA", strings.Replace(data, "{", `{"c\u006fst":null,`, 1), 1))
-	f.Fuzz(func(t *testing.T, payload string) {
-		defer watchdog.Watch(payload)()
-		decoder := event.NewDecoder(event.Config{})
-		var e, priced event.Event
-		if decoder.Decode(nil, []byte(payload), &e) != nil || e.Kind != event.LLMCalled {
-			return
-		}
-		patched, ok := withCost([]byte(payload), true, "0.5")
-		if !ok {
-			return
-		}
-		require.NoError(t, decoder.Decode(nil, patched, &priced), string(patched))
-		require.EqualValues(t, 5e8, priced.Cost)
-		priced.HasCost, priced.Cost = e.HasCost, e.Cost
-		require.Equal(t, e, priced)
-	})
 }

@@ -102,7 +102,7 @@ func TestLargeTurnIsPublishedForOneUser(t *testing.T) {
 	}
 	require.Equal(t, map[string]int{"message.user": 1, "message.bot": 1, "agent.triggered": 1, "agent.finished": 1, "handover.requested": 1, "tool.called": tools, "llm.called": 1}, kinds)
 	require.Equal(t, map[string]bool{"bot.events.parcels.kiosk.a24a7f55f278dd49": true}, subjects, "all events have the subject of one user")
-	require.Contains(t, r.Payloads(), `{"cost":0.0000075,`)
+	require.Contains(t, r.Payloads(), `"cost":0.0000075`)
 }
 
 const spanStream = "BOT_EVENTS_SPANS"

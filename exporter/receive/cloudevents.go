@@ -1,6 +1,7 @@
 package receive
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"strings"
@@ -36,35 +37,41 @@ func (s *server) ingestCloudEvents(r *request) error {
 		decoder = event.NewDecoder(s.Events)
 	}
 	defer s.decoders.Put(decoder)
-	events, err := s.validate(decoder, header, payloads, text)
-	if err != nil {
+	if err := s.validate(decoder, header, payloads, text); err != nil {
 		return adviseOnTable(err, r.Request, text)
 	}
 	now := time.Now()
 	tooOld := false
+	var tooLarge []*nats.Msg
 	oversized, err := s.publish(r, func(yield func(*nats.Msg) bool) {
 		for i, payload := range payloads {
 			var e event.Event
-			if i < len(events) {
-				e = events[i]
-			} else if decoder.Decode(header, payload, &e) != nil {
+			if decoder.Decode(header, payload, &e) != nil {
 				continue // cannot happen, because validate has decoded this payload
 			}
-			m := s.publisher.Message(&e, header, s.pricer.addCost(&e, header, payload, span.PricingDetails{}))
-			s.publisher.TrackID(m, e.Kind)
-			if mistakes.IsChatEvent(&e) {
-				s.diagnostics.ChatEvent(e.Bot)
-			}
 			tooOld = tooOld || s.isTooOld(&e, now)
+			// After a day without events, the exporter distrusts the time at which NATS has stored an event.
 			if !e.HasTime {
 				// Nanoseconds keep the order of a batch, but are too short to count as response times, however slowly it is stored.
-				s.addTimestamp(m, header == nil, now.Add(time.Duration(i)))
+				e.Time = now.UnixNano() + int64(i)
+				e.HasTime = true
+			}
+			s.pricer.setCost(&e, span.PricingDetails{})
+			m := s.publisher.Message(&e, decoder.AppendSanitized(make([]byte, 0, len(payload)+addedBytes), e))
+			if len(m.Data) > cmp.Or(s.Events.MaxSize, event.DefaultMaxSize) { // The exporter would reject it.
+				tooLarge = append(tooLarge, m)
+				continue
+			}
+			s.publisher.TrackID(m, payload, e.Kind)
+			if mistakes.IsChatEvent(&e) {
+				s.diagnostics.ChatEvent(e.Bot)
 			}
 			if !yield(m) {
 				return
 			}
 		}
 	})
+	oversized = append(oversized, tooLarge...)
 	if err == nil && tooOld {
 		s.warnAboutOldEvents()
 	}
@@ -79,32 +86,25 @@ func (s *server) ingestCloudEvents(r *request) error {
 	}
 }
 
-// maxDecoded is the number of decoded events that a request keeps between validation and
-// publishing. Further events are decoded twice, because thousands of decoded events would use more
-// memory than their JSON.
-const maxDecoded = 500
+// addedBytes is enough for the time and the cost that an event usually gains.
+const addedBytes = 64
 
-// validate decodes all payloads and returns the first maxDecoded events. It returns a rejection if
-// any event violates the event schema.
-func (s *server) validate(decoder *event.Decoder, header map[string][]string, payloads [][]byte, text []byte) ([]event.Event, error) {
-	events := make([]event.Event, min(len(payloads), maxDecoded))
-	var other event.Event
-	for i, payload := range payloads {
-		e := &other
-		if i < len(events) {
-			e = &events[i]
-		}
-		if decoder.Decode(header, payload, e) == nil {
+// validate returns a rejection if any event violates the event schema. It keeps no decoded event, because thousands of them
+// would use more memory than their JSON.
+func (s *server) validate(decoder *event.Decoder, header map[string][]string, payloads [][]byte, text []byte) error {
+	var e event.Event
+	for _, payload := range payloads {
+		if decoder.Decode(header, payload, &e) == nil {
 			continue
 		}
 		if header == nil {
 			if err := detectMisroutedOTLP(payload); err != nil {
-				return nil, err
+				return err
 			}
 		}
-		return nil, s.rejectEvents(decoder, header, payloads, text)
+		return s.rejectEvents(decoder, header, payloads, text)
 	}
-	return events, nil
+	return nil
 }
 
 // cloudEventHeaders returns the headers that carry the attributes of a CloudEvent in binary mode.

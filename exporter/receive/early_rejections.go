@@ -2,7 +2,10 @@ package receive
 
 import (
 	"io"
+	"net"
 	"net/http"
+
+	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
 // This file handles the requests that are rejected before their token is checked, either by the
@@ -12,7 +15,7 @@ import (
 // did. Browsers and load balancers send no credentials, so status 401 would hide the real cause.
 func (s *server) rejectBeforeAuth(w http.ResponseWriter, r *http.Request) bool {
 	switch {
-	case isCrossOrigin(r):
+	case isCrossOrigin(r), s.tokens == nil && isRebound(r):
 		s.reject(w, r, rejection{status: http.StatusForbidden, reason: crossOrigin,
 			text: "cross-origin requests from browsers are not allowed; send events, traces and scores from your backend"})
 	case !s.isUnknownGRPCMethod(r):
@@ -40,6 +43,14 @@ func isCrossOrigin(r *http.Request) bool {
 		r.Method = http.MethodPost     // Check allows every OPTIONS request
 	}
 	return crossOriginProtection.Check(r) != nil
+}
+
+// isRebound reports whether a browser has reached a loopback address under a foreign host name. After DNS rebinding, the page
+// of that host has the same origin as the receiver.
+func isRebound(r *http.Request) bool {
+	local, _ := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
+	isLoopback := local != nil && local.IP.IsLoopback()
+	return r.Header.Get("Origin") != "" && isLoopback && web.IsUntrustedHost(r.Host, nil)
 }
 
 // isUnknownGRPCMethod reports whether a request is a gRPC call for which the receiver has no route.

@@ -204,3 +204,25 @@ func TestOnlyTheFirstByteOfAConnectionCanStartAHandshake(t *testing.T) {
 	require.Equal(t, http.StatusBadRequest, resp.StatusCode)
 	require.Zero(t, r.refused(unexpectedTLS))
 }
+
+func TestOpenReceiverOnLoopbackRefusesABrowserAtAForeignHost(t *testing.T) {
+	address := newReceiver(t, Config{}).listen("")
+	for _, c := range []struct {
+		host      string
+		isBrowser bool
+		want      int
+	}{
+		{"other.test:4318", true, http.StatusForbidden},
+		{"other.test:4318", false, http.StatusAccepted},
+		{"localhost:4318", true, http.StatusAccepted},
+	} {
+		r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+address, strings.NewReader(customEvent))
+		require.NoError(t, err)
+		r.Host = c.host
+		if c.isBrowser {
+			r.Header.Set("Origin", "http://"+c.host)
+		}
+		status, text := proctest.Do(http.DefaultClient, r)
+		require.Equal(t, c.want, status, "%+v: %s", c, text)
+	}
+}

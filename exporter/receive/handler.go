@@ -168,7 +168,6 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 	s.memory.HadCallsBeforeStart = spanlog.NewSeenTraces(c.Chats, c.Events, s.memory.StartedAt).HasCalls
 	s.memory.HadCallsElsewhere = publisher.Peers().HadCalls
 	s.pricer.log = c.Log
-	s.pricer.maxSize = cmp.Or(c.Events.MaxSize, event.DefaultMaxSize)
 	if c.Prices != "" {
 		if s.pricer.list, err = prices.Open(c.Prices, c.Log); err != nil {
 			return nil, err

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"encoding/base64"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -140,7 +141,7 @@ func TestSendersMustRetryWithoutNATSOrStream(t *testing.T) {
 func TestOversizedEventIsRejectedWithoutBlockingOthers(t *testing.T) {
 	r := newReceiver(t, Config{})
 	r.EditStream(func(c *jetstream.StreamConfig) { c.MaxMsgSize = 400 })
-	long := strings.Replace(messageEvent, `"c-1"`, `"c-1", "note": "`+strings.Repeat("x", 400)+`"`, 1)
+	long := strings.Replace(messageEvent, `"c-1"`, `"c-1", "user_agent": "`+strings.Repeat("x", 400)+`"`, 1)
 	resp := r.post("/", "["+long+","+customEvent+","+strings.Replace(long, `"2"`, `"3"`, 1)+"]")
 	require.Equal(t, http.StatusRequestEntityTooLarge, resp.Code)
 	require.Equal(t, "failed to store 2 of 3 events (first source and ID: /b 2): "+publish.TooLargeText+"\n", resp.Body.String())
@@ -214,7 +215,7 @@ func TestRequestsLeakNoResources(t *testing.T) {
 	rounds(1000, events, t.Context(), gzipped(t, customEvent), "gzip", http.StatusAccepted)
 	rounds(1000, events, t.Context(), invalidEvent, "", http.StatusBadRequest)
 	rounds(1000, events, t.Context(), messageEvent, "", http.StatusServiceUnavailable) // the stream is full
-	rounds(1000, events, t.Context(), strings.Replace(messageEvent, `"c-1"`, `"c-1", "note": "`+strings.Repeat("x", 1000)+`"`, 1), "", http.StatusRequestEntityTooLarge)
+	rounds(1000, events, t.Context(), strings.Replace(messageEvent, `"c-1"`, `"c-1", "user_agent": "`+strings.Repeat("x", 1000)+`"`, 1), "", http.StatusRequestEntityTooLarge)
 	rounds(1000, spans, t.Context(), span, "", http.StatusOK)
 	rounds(1000, spans, t.Context(), span[:len(span)-2], "", http.StatusBadRequest)
 	rounds(1000, events, canceled, customEvent, "", 0)
@@ -243,11 +244,11 @@ func TestCloudEventsAreAcceptedInAllModes(t *testing.T) {
 		"structured":                {structured, customEvent, []string{customEvent}},
 		"no content type":           {nil, customEvent, []string{customEvent}},
 		"byte-order mark":           {structured, "\uFEFF" + customEvent + "\r\n", []string{customEvent}},
-		"several lines":             {structured, "\r\n" + strings.ReplaceAll(customEvent, ",", ",\r\n  "), []string{strings.ReplaceAll(customEvent, ",", ",\r\n  ")}},
+		"several lines":             {structured, "\r\n" + strings.ReplaceAll(customEvent, ",", ",\r\n  "), []string{customEvent}},
 		"batch":                     {batch, "[" + customEvent + ",\n" + messageEvent + "]", []string{customEvent, messageEvent}},
 		"empty batch":               {batch, "[]", nil},
 		"lines":                     {nil, customEvent + "\n\n" + messageEvent + "\n", []string{customEvent, messageEvent}},
-		"binary":                    {[]string{"Content-Type", "application/json", "Ce-Specversion", "1.0", "Ce-Id", "1", "Ce-Source", "/b", "Ce-Type", "bot.custom"}, customEvent[strings.Index(customEvent, `{"bot"`) : len(customEvent)-1], []string{customEvent[strings.Index(customEvent, `{"bot"`) : len(customEvent)-1]}},
+		"binary":                    {[]string{"Content-Type", "application/json", "Ce-Specversion", "1.0", "Ce-Id", "1", "Ce-Source", "/b", "Ce-Type", "bot.custom", "Ce-Time", "2026-12-24T09:00:00Z"}, customEvent[strings.Index(customEvent, `{"bot"`) : len(customEvent)-1], []string{customEvent}},
 		"JetStream control headers": {[]string{"Bot-Tick", "1", "Nats-Rollup", "all", "Nats-Expected-Stream", "X"}, customEvent, []string{customEvent}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -260,7 +261,6 @@ func TestCloudEventsAreAcceptedInAllModes(t *testing.T) {
 				require.Equal(t, c.want[i], string(m.Data))
 				require.Equal(t, []string{"/b " + []string{"1", "2"}[i]}, m.Header["Nats-Msg-Id"])
 				require.Regexp(t, `^bot\.events\.shop\.web\.([0-9a-f]{2}|[0-9a-f]{16})$`, m.Subject)
-				require.Equal(t, name == "binary", len(m.Header["Content-Type"]) == 1)
 				require.NotContains(t, m.Header, "Nats-Rollup")
 				require.NotContains(t, m.Header, "Bot-Tick")
 			}
@@ -271,13 +271,13 @@ func TestCloudEventsAreAcceptedInAllModes(t *testing.T) {
 func TestLargeBatchIsStoredOrItsFirstErrorsAreExplained(t *testing.T) {
 	r := newReceiver(t, Config{})
 	var all []string
-	for i := range maxDecoded + 100 {
+	for i := range 600 {
 		all = append(all, strings.Replace(customEvent, `"1"`, fmt.Sprintf(`"%d"`, i), 1))
 	}
 	require.Equal(t, http.StatusAccepted, r.post("/", strings.Join(all, "\n")).Code)
 	require.Equal(t, strings.Join(all, "\n")+"\n", r.Payloads())
 	for i := range maxExplained + 5 {
-		all[i*4+maxDecoded] = invalidEvent
+		all[i*4+500] = invalidEvent
 	}
 	resp := strings.Split(r.post("/", strings.Join(all, "\n")).Body.String(), "\n")
 	require.Len(t, resp, maxExplained+2) // the final newline adds an empty element
@@ -308,4 +308,29 @@ func TestInvalidEventRejectsWholeRequest(t *testing.T) {
 		})
 	}
 	require.Empty(t, r.Stored())
+}
+
+func TestReceiverStoresOnlyKnownFields(t *testing.T) {
+	const secret = "jane@example.org"
+	const data = `{"bot":"shop","channel":"web","chat":"c","element":"link","text":"SECRET","emial":{"to":"SECRET"},"tool":"SECRET","SECRET":1,` +
+		`"segment":["SECRET"],"language":"de","destination":"https://shop.example/orders/70001?login=SECRET"}`
+	const want = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.element.clicked","time":"2026-12-24T09:00:00Z","botversion":"v2",` +
+		`"data":{"bot":"shop","channel":"web","chat":"c","language":"de","element":"link","destination":"https://shop.example/orders/*",` +
+		`"text":"","emial":""}}` + "\n"
+	const attributes = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.element.clicked","time":"2026-12-24T09:00:00Z",` +
+		`"botversion":"v2","subject":"SECRET",`
+	fill := strings.NewReplacer("SECRET", secret).Replace
+	for name, request := range map[string][]string{
+		"structured": {attributes + `"data":` + data + "}"},
+		"base64":     {attributes + `"data_base64":"` + base64.StdEncoding.EncodeToString([]byte(fill(data))) + `"}`},
+		"binary": {data, "Content-Type", "application/json", "Ce-Specversion", "1.0", "Ce-Id", "1", "Ce-Source", "/b",
+			"Ce-Type", "bot.element.clicked", "Ce-Time", "2026-12-24T09:00:00Z", "Ce-Botversion", "v2", "Ce-Subject", secret},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newReceiver(t, Config{})
+			require.Equal(t, http.StatusAccepted, r.post("/", fill(request[0]), request[1:]...).Code)
+			require.Equal(t, want, r.Payloads())
+			require.NotContains(t, fmt.Sprint(r.Stored()[0].Header), secret)
+		})
+	}
 }

@@ -99,9 +99,9 @@ func newTranslation(s *server, r *request) *translation {
 	t.Translator = traces.Translator{
 		Config: s.Events, Path: span.Path{Bot: r.PathValue("bot"), Channel: r.PathValue("channel")},
 		Emit: func(step *traces.Step, e *event.Event, payload []byte) {
-			priced := s.pricer.addCost(e, nil, payload, step.PricingDetails())
+			priced := s.addCost(e, payload, step.PricingDetails())
 			t.outcome.Add(step, e, len(priced) != len(payload))
-			t.events = append(t.events, s.publisher.Message(e, nil, priced))
+			t.events = append(t.events, s.publisher.Message(e, priced))
 		},
 		Reject: func(_ *traces.Step, why *event.Reject, text string) { t.rejectInvalid(*why, text) },
 	}

@@ -95,7 +95,7 @@ func FuzzRejectEvents(f *testing.F) {
 	s, decoder := &server{}, event.NewDecoder(event.Config{})
 	f.Fuzz(func(t *testing.T, body []byte) {
 		defer watchdog.Watch(body)()
-		_, err := s.validate(decoder, nil, splitJSON(body), body)
+		err := s.validate(decoder, nil, splitJSON(body), body)
 		rej, ok := errors.AsType[rejection](err)
 		if !ok {
 			return

@@ -7,7 +7,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/spanlog"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
@@ -45,12 +44,10 @@ func (s *server) spanMetrics() []prometheus.Collector {
 // spanHost connects the span store to the server's publisher, price list, metrics and diagnostics.
 func (s *server) spanHost() spanlog.Host {
 	return spanlog.Host{
-		Publisher: s.publisher,
-		Log:       s.Log,
-		Events:    s.Events,
-		AddCost: func(e *event.Event, payload []byte, bill span.PricingDetails) []byte {
-			return s.pricer.addCost(e, nil, payload, bill)
-		},
+		Publisher:  s.publisher,
+		Log:        s.Log,
+		Events:     s.Events,
+		AddCost:    s.addCost,
 		Published:  func(count int) { s.received.WithLabelValues("otlp").Add(float64(count)) },
 		Rejected:   s.rejectSpan,
 		Unreadable: func() { s.rejected.WithLabelValues(event.Malformed.String()).Inc() },

@@ -148,6 +148,7 @@ func (b *pageBuilder) figures(rows []Row) []htmlpage.Figure {
 		}
 	}
 	list[0].ID = kpiAnchor(rows[0].KPI)
+	list[0].Note = rows[0].exclusion
 	if len(rows) == 1 && rows[0].unknown() {
 		list[0].Hint = ""
 		list[0].Note = rows[0].description

@@ -33,6 +33,7 @@ type Row struct {
 	primary     bool      // the KPI is important enough to be repeated under "At a glance"
 	rolling     bool      // the value covers a rolling window, so the values of adjacent chart steps overlap
 	description string    // explanation of the KPI
+	exclusion   string    // the start of the description, if it names the channels that the value leaves out
 	warnings    []string  // the value of the optional key "warnings" in JSON
 
 	missing *collectors.Signal // a signal that the KPI needs and that the input lacks; nil if there is none

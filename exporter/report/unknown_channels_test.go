@@ -58,7 +58,7 @@ func TestKPIsLeaveOutTheChannelsThatNeverSendTheirEvents(t *testing.T) {
 	l.inEverySource(t, func(t *testing.T, total, byChannel *Report) {
 		requireValues(t, total, map[string]string{"Survey response rate": "0.5", "Total number of votes": "3", "Fallback rate": "0.25"})
 		requireValues(t, byChannel, map[string]string{"Survey response rate|app": "", "Fallback rate|app": ""})
-		require.Contains(t, render(t, total.HTML), "Excludes shop on app, for which the input has no CSAT survey offers")
+		require.Contains(t, render(t, total.HTML), `<td colspan="2">Excludes shop on app, for which the input has no CSAT survey offers`)
 	})
 }
 
@@ -73,19 +73,19 @@ func TestChannelThatDeniesFallbacksStaysInTheFallbackRate(t *testing.T) {
 	})
 }
 
-func TestSurveyResponseRateNeverExceeds100Percent(t *testing.T) {
+func TestSurveyResponseRateCountsOnlyChatsWithAnOffer(t *testing.T) {
 	var l chatLog
 	for _, channel := range []string{"web", "app"} {
 		l.onChannel(logStart, channel, "early", surveyVote)
 	}
 	l.onChannel(logStart, "web", "a", surveyOffer, surveyVote)
-	for _, user := range "abcdefghijk" {
+	l.onChannel(logStart, "web", "b", surveyOffer)
+	for _, user := range "cdefghij" {
 		l.onChannel(logStart, "app", string(user), surveyOffer, surveyVote)
 	}
 	l.inEverySource(t, func(t *testing.T, total, byChannel *Report) {
-		requireValues(t, byChannel, map[string]string{"Survey response rate|web": "", "Survey response rate|app": "1"})
-		requireValues(t, total, map[string]string{"Survey response rate": ""})
-		require.Contains(t, render(t, total.HTML), "because there are more ratings than csat.offered events")
+		requireValues(t, byChannel, map[string]string{"Survey response rate|web": "0.5", "Survey response rate|app": "1"})
+		requireValues(t, total, map[string]string{"Survey response rate": "0.9"})
 	})
 }
 

@@ -216,6 +216,7 @@ func (r *Report) explainUnknown(k *collectors.KPI, rows []Row) {
 	case !k.IncludesAllBots && hasSampleSize(k):
 		if bots, signals, _ := r.excludedBots(k, Pair{}); bots != nil {
 			note = "Excludes " + joinWords(bots, "and") + ", for which " + log.reason(signals...) + "."
+			rows[0].exclusion = note
 		}
 	}
 	if e := r.result.expired; e != nil && e.hidesSenders && note != "" {

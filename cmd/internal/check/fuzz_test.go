@@ -29,7 +29,7 @@ func checkText(text string) (*checker, error) {
 	app := kingpin.New("", "")
 	flags := cli.AddAnalysisFlags(app.Command("check", ""), cli.AnalysisCommand{})
 	kingpin.MustParse(app.Parse([]string{"check", "-"}))
-	file, err := inputflags.NewFile(flags, cfg, console.Stdio{In: strings.NewReader(text)}, nil)
+	file, err := inputflags.NewFile(flags, &cli.SettingFlags{}, cfg, console.Stdio{In: strings.NewReader(text)}, nil)
 	if err == nil {
 		err = c.checkFile(context.Background(), file, io.Discard)
 	}

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // storeTimeout is how long the server may take to acknowledge the published events.
@@ -19,12 +21,13 @@ const storeTimeout = time.Minute
 // acknowledgement of the first event, so that a misconfigured stream is reported immediately even
 // at a low event rate.
 func PublishSimulated(ctx context.Context, sim *simulate.Simulator, pace simulate.Pace, nc *nats.Conn,
-	stream string, log *slog.Logger) error {
+	streamName string, log *slog.Logger) error {
 	publisher, err := jetstream.NewPublisher(nc)
 	if err != nil {
 		return err
 	}
-	publisher.Stream = stream
+	publisher.Stream = streamName
+	publisher.Header = nats.Header{simulatedHeader: {"true"}}
 	// flush waits until JetStream has stored the published events, which can take long on a slow
 	// disk. If ctx is canceled, it keeps waiting for up to ShutdownTimeout.
 	flush := func() error {
@@ -56,6 +59,30 @@ func PublishSimulated(ctx context.Context, sim *simulate.Simulator, pace simulat
 	if err != nil {
 		return err
 	}
-	log.Info("published events", "stream", stream, "events", events, "took", time.Since(begin).Round(time.Millisecond))
+	log.Info("published events", "stream", streamName, "events", events, "took", time.Since(begin).Round(time.Millisecond))
+	return nil
+}
+
+// simulatedHeader marks the messages of the simulator.
+const simulatedHeader = "Bot-Simulated"
+
+// CheckOnlySimulated returns an error if a stream's newest messages include a real event, because simulated events would stay
+// in its KPIs for good. A missing stream is no error.
+func CheckOnlySimulated(ctx context.Context, nc *nats.Conn, source jetstream.Options) error {
+	const newest = 1000
+	source.Subjects = nil
+	hasRealEvents := false
+	err := jetstream.ReadLast(ctx, nc, source, newest, 0, func(m stream.Message) {
+		hasRealEvents = hasRealEvents || len(m.Data) > 0 && m.Header[simulatedHeader] == nil
+	})
+	switch {
+	case hasRealEvents:
+		return fmt.Errorf("stream %s has real events, and simulated events would stay in its KPIs for good; "+
+			"run bot-exporter demo or use another stream, or add --force", source.Stream)
+	case errors.Is(err, jetstream.ErrNotConnected):
+		return err
+	case err != nil && !errors.Is(err, stream.ErrNoStream) && ctx.Err() == nil:
+		return fmt.Errorf("failed to check stream %s for real events: %w; to publish without that check, add --force", source.Stream, err)
+	}
 	return nil
 }

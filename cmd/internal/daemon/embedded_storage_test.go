@@ -25,11 +25,11 @@ func TestStorageProblemBeginsOnlyIfNoRoomWasMade(t *testing.T) {
 	const moreSpace = "free or add disk space"
 	u := embedded.Usage{Used: 95 << 20, Limit: 100 << 20}
 	assert.Greater(t, u.Ratio(), dropRatio)
-	assert.Nil(t, storageProblem(u))
+	assert.Nil(t, storageProblem(u, &storageShortage{}))
 	u.Used++
-	assert.Equal(t, &statuspage.StorageProblem{Used: "95MB", Limit: "100MB", Remedy: moreSpace}, storageProblem(u))
+	assert.Equal(t, &statuspage.StorageProblem{Used: "95MB", Limit: "100MB", Remedy: moreSpace}, storageProblem(u, &storageShortage{}))
 	u.Full = true
-	assert.Equal(t, &statuspage.StorageProblem{Full: true, Used: "95MB", Limit: "100MB", Remedy: moreSpace}, storageProblem(u))
+	assert.Equal(t, &statuspage.StorageProblem{Full: true, Used: "95MB", Limit: "100MB", Remedy: moreSpace}, storageProblem(u, &storageShortage{}))
 }
 
 func TestStorageProblemsAreLoggedWhenTheyBeginOrGetWorse(t *testing.T) {
@@ -54,7 +54,7 @@ func TestStorageProblemsAreLoggedWhenTheyBeginOrGetWorse(t *testing.T) {
 
 func TestStorageUsageIsExported(t *testing.T) {
 	registry := prometheus.NewPedanticRegistry()
-	collector := storageCollector{func() embedded.Usage { return embedded.Usage{Used: 10, Limit: 40} }}
+	collector := storageCollector{func() embedded.Usage { return embedded.Usage{Used: 10, Limit: 40} }, &storageShortage{}}
 	require.NoError(t, registry.Register(collector))
 	require.Error(t, registry.Register(collector), "the collector must describe its metrics")
 	families, err := registry.Gather()
@@ -64,4 +64,29 @@ func TestStorageUsageIsExported(t *testing.T) {
 		values[strings.TrimPrefix(f.GetName(), "bot_exporter_embedded_storage_")] = f.GetMetric()[0].GetGauge().GetValue()
 	}
 	assert.Equal(t, map[string]float64{"used_bytes": 10, "limit_bytes": 40, "usage_ratio": 0.25}, values)
+}
+
+func TestDropOfRecentEventsIsReportedForADay(t *testing.T) {
+	d := parseDaemon(t)
+	synctest.Test(t, func(t *testing.T) {
+		roomy := func() embedded.Usage { return embedded.Usage{Used: 10 << 20, Limit: 100 << 20} }
+		registry := prometheus.NewRegistry()
+		registry.MustRegister(storageCollector{roomy, &d.shortage})
+		ratio := func() float64 {
+			families, err := registry.Gather()
+			require.NoError(t, err)
+			return families[1].GetMetric()[0].GetGauge().GetValue()
+		}
+		d.shortage.droppedAt.Store(new(time.Now()))
+		assert.True(t, storageProblem(roomy(), &d.shortage).HasDropped)
+		assert.Equal(t, 1.0, ratio())
+
+		ctx, cancel := context.WithTimeout(t.Context(), 25*time.Hour)
+		defer cancel()
+		d.logStorageProblems(ctx, roomy)
+
+		assert.Nil(t, storageProblem(roomy(), &d.shortage))
+		assert.Equal(t, 0.1, ratio())
+	})
+	assert.Len(t, d.logged.lines("dropped recent events"), 1)
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // When the embedded server's storage is fuller than dropRatio, the oldest events are dropped until it is down to
-// nearlyFullRatio. Both are below self.StorageWarningRatio, so a warning means that this has failed.
+// nearlyFullRatio. Both are below self.StorageWarningRatio, so a warning means that this has failed or has cost recent events.
 const (
 	nearlyFullRatio = 0.8
 	dropRatio       = 0.9
@@ -19,6 +19,9 @@ const (
 
 // blockSize is the unit in which NATS frees disk space. A drop deletes at least one block, and keeps at least one.
 const blockSize = 8 * megabyte
+
+// minKeptAge is how far the stream must reach back, so that the exporter can continue from a daily backup.
+const minKeptAge = 48 * time.Hour
 
 // sizeToKeep returns the size to which a stream must shrink to make room, or 0 if that is not needed or would not help.
 func sizeToKeep(u embedded.Usage, streamName string) int64 {
@@ -73,6 +76,12 @@ func (c *limitChanger) dropOldest(ctx context.Context, eng *engine.Engine, size 
 	switch {
 	case err == nil:
 		c.log.Info("dropped the oldest counted events from the stream, because the disk is nearly full", "kept", formatSize(size))
+		return c.edit(ctx, func(r jetstream.Retention) error {
+			if time.Since(r.Oldest()) < minKeptAge {
+				c.shortage.droppedAt.Store(new(time.Now()))
+			}
+			return nil
+		})
 	case !errors.Is(err, jetstream.ErrUnsavedMessages):
 		c.broker.ResumeWrites(ctx)
 	}

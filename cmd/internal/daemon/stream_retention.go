@@ -109,21 +109,22 @@ var errStorageHasRoom = errors.New("the limit would delete stored events althoug
 
 // limitChanger applies the user's limits to an existing stream on the embedded server.
 type limitChanger struct {
-	nc      *nats.Conn
-	source  jetstream.Options
-	broker  *embedded.Server
-	usage   func() embedded.Usage
-	log     *slog.Logger
-	flags   *savedFlags
-	pending []streamLimit     // the limits that have not been applied yet
-	lastErr map[string]string // by flag, so that a repeated failure is logged only once
-	unsaved bool              // whether a pending limit waits for a newer checkpoint
-	editing sync.Mutex
+	nc       *nats.Conn
+	source   jetstream.Options
+	broker   *embedded.Server
+	usage    func() embedded.Usage
+	shortage *storageShortage
+	log      *slog.Logger
+	flags    *savedFlags
+	pending  []streamLimit     // the limits that have not been applied yet
+	lastErr  map[string]string // by flag, so that a repeated failure is logged only once
+	unsaved  bool              // whether a pending limit waits for a newer checkpoint
+	editing  sync.Mutex
 }
 
 func (d *daemon) newLimitChanger(nc *nats.Conn, broker *embedded.Server) *limitChanger {
 	return &limitChanger{
-		nc: nc, source: d.source, broker: broker, usage: broker.Usage, log: d.log.Logger,
+		nc: nc, source: d.source, broker: broker, usage: broker.Usage, shortage: &d.shortage, log: d.log.Logger,
 		flags: d.savedFlags, pending: d.limits, lastErr: map[string]string{},
 	}
 }

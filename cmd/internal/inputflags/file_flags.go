@@ -18,7 +18,8 @@ import (
 )
 
 // NewFile returns the file that the flags select, or nil if they select none.
-func NewFile(flags *cli.AnalysisFlags, cfg config.Config, std console.Stdio, logger *slog.Logger) (*inputfile.File, error) {
+func NewFile(flags *cli.AnalysisFlags, settings *cli.SettingFlags, cfg config.Config, std console.Stdio,
+	logger *slog.Logger) (*inputfile.File, error) {
 	name, err := flags.File()
 	if err != nil {
 		return nil, inputfile.ExplainArguments(err, flags.Files(), flags.CommandForPipe())
@@ -28,7 +29,10 @@ func NewFile(flags *cli.AnalysisFlags, cfg config.Config, std console.Stdio, log
 	}
 	options, err := ChatLogOptions(flags, name, cfg.KPIs.Session.Location)
 	options.Session = &cfg.KPIs.Session
-	return &inputfile.File{Name: name, Config: cfg, ChatLog: options, Std: std, Logger: logger, CommandForPipe: flags.CommandForPipe()}, err
+	return &inputfile.File{
+		Name: name, Config: cfg, RequiresMapping: settings.MappingOnCommandLine, ChatLog: options, Std: std, Logger: logger,
+		CommandForPipe: flags.CommandForPipe(),
+	}, err
 }
 
 // ChatLogOptions returns the settings for reading the named file as a chat log.

@@ -38,7 +38,7 @@ func openArguments(t *testing.T, cfg config.Config, stderr io.Writer, args ...st
 	flags := cli.AddAnalysisFlags(app.Command("read", ""), cli.AnalysisCommand{})
 	_, err := app.Parse(append([]string{"read"}, args...))
 	require.NoError(t, err)
-	f, err := NewFile(flags, cfg, console.Stdio{Err: stderr}, slog.New(slog.NewTextHandler(stderr, nil)))
+	f, err := NewFile(flags, &cli.SettingFlags{}, cfg, console.Stdio{Err: stderr}, slog.New(slog.NewTextHandler(stderr, nil)))
 	if f == nil || err != nil {
 		return nil, err
 	}

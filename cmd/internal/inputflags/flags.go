@@ -51,7 +51,7 @@ func (f *Flags) NewEvents(std console.Stdio, name string) (*input.Events, error)
 	f.broker.InheritStream(f.Settings)
 	in.Stream, errs[1] = f.broker.SourceOptionsFor(in.Config)
 	in.Config.Partition, _, errs[2] = f.partition.Apply(&in.Stream)
-	in.File, errs[3] = NewFile(f.AnalysisFlags, in.Config, std, in.Log)
+	in.File, errs[3] = NewFile(f.AnalysisFlags, f.Settings, in.Config, std, in.Log)
 	in.NATS = f.broker.ConnectionConfig(name, nil) // No logger is needed, because count.Stream reports connection problems.
 	in.CheckCommand = f.checkCommand(in)
 	in.MappingFlags = f.Settings.SuggestedMapping(in.Config)

@@ -2,8 +2,6 @@ package lint
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -12,9 +10,6 @@ import (
 // maxPlausibleDuration is the longest LLM or tool call that gets no hint. A longer duration was
 // probably sent in milliseconds instead of seconds.
 const maxPlausibleDuration = 10 * time.Minute
-
-// successWords are values that bots mistakenly put in data.error to indicate success.
-var successWords = []string{"none", "null", "nil", "undefined", "ok", "success", "false", "0"}
 
 // suspiciousValues returns hints about values that are valid but probably not what the sender
 // intended.
@@ -36,18 +31,12 @@ func suspiciousValues(e *event.Event) (found []Finding) {
 	if e.HasDuration && e.HasFirstChunk && e.FirstChunk > e.Duration {
 		strictHint("data.time_to_first_chunk", "is greater than data.duration; measure both in seconds from the start of the call")
 	}
-	if slices.Contains(successWords, strings.ToLower(e.Error)) {
-		strictHint("data.error", "is %q, so the call is counted as failed; omit the field if the call succeeded", e.Error)
-	}
 	if cached := e.Tokens.CacheRead + e.Tokens.CacheWrite; cached > e.Tokens.Input {
 		strictHint("data.input_tokens",
 			"is less than the sum of data.cache_read_tokens and data.cache_write_tokens; include cached tokens in data.input_tokens")
 	}
 	if e.Tokens.Reasoning > e.Tokens.Output {
 		strictHint("data.output_tokens", "is less than data.reasoning_tokens; include reasoning tokens in data.output_tokens")
-	}
-	if !e.IsTest() && strings.HasPrefix(strings.ToLower(e.Env), "test") {
-		strictHint("data.env", "is %q, so the event is counted as real traffic; to mark test traffic, use exactly \"test\"", e.Env)
 	}
 	return found
 }

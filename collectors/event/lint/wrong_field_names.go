@@ -23,7 +23,7 @@ func MisnamedFinding(m event.Misnamed) Finding {
 	f := Finding{Field: "data." + m.Key, Text: "is unknown and ignored; did you mean " + m.Field + "?"}
 	switch {
 	case m.Field == "":
-		f.Text = "is ignored, but is stored in NATS with the event; events need no message text, so remove the field"
+		f.Text = "is ignored, but NATS stores it if the bot publishes there; events need no message text, so remove the field"
 	case m.Note != "":
 		f.Text += " " + m.Note
 	}

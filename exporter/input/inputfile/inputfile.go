@@ -26,7 +26,9 @@ type File struct {
 	Log   *chatlog.Log // the content of a chat log; nil for any other file, and before Open
 	Kind  Kind         // set by Open
 	Quiet bool         // keeps Open from printing anything
-	// TestsMapping applies the mapping to a JSON file even if it yields no event, so that the caller can show why.
+	// RequiresMapping says that the command line names the mapping, so the file must not be read without it.
+	RequiresMapping bool
+	// TestsMapping applies such a mapping to a JSON file even if it yields no event, so that the caller can show why.
 	TestsMapping bool
 	// IsLive keeps the order of a dump, because merging would wait for the end of the input.
 	IsLive bool

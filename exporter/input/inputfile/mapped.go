@@ -27,7 +27,7 @@ func (f *File) isMapped(ctx context.Context, prefix []byte) (mapped bool, err er
 		return true, nil
 	case len(f.ChatLog.Columns) > 0:
 		return false, nil
-	case f.TestsMapping && startsWithJSON.Match(prefix):
+	case f.TestsMapping && f.RequiresMapping && startsWithJSON.Match(prefix):
 		return true, nil
 	}
 	decoder := mapping.NewDecoder(f.Config.Mapping, f.Config.Events)
@@ -42,15 +42,20 @@ func (f *File) isMapped(ctx context.Context, prefix []byte) (mapped bool, err er
 	return mapped, err
 }
 
-// warnOfUnusedMapping says why a chat log or a file of traces is read without the mapping, unless the user has asked for that.
-func (f *File) warnOfUnusedMapping(prefix []byte) {
+// checkUnusedMapping refuses a chat log or a file of traces if the command line names a mapping for it, because the file probably
+// has the bots' own messages, and would be misread. For the exporter's mapping, it only says why the file is read without it.
+func (f *File) checkUnusedMapping(prefix []byte) error {
 	if f.Config.Mapping == nil || len(f.ChatLog.Columns) > 0 {
-		return
+		return nil
 	}
-	reason := "because it does not start with JSON; if the file has your bots' own messages, save them as JSON without other text"
+	reason := "it does not start with JSON; if the file has your bots' own messages, save them as JSON without other text"
 	if startsWithJSON.Match(prefix) {
-		reason = "which yields no valid event from it; if the file has your bots' own messages, " +
+		reason = "the mapping yields no valid event from it; if the file has your bots' own messages, " +
 			"run the check command with --mapping.file to see why"
 	}
-	f.Std.Warn(fmt.Sprintf("reading %s without the mapping, %s", DisplayName(f.Name), reason))
+	if f.RequiresMapping {
+		return fmt.Errorf("--mapping.file does not fit the file, because %s; to read a chat log or traces, omit the flag", reason)
+	}
+	f.Std.Warn(fmt.Sprintf("reading %s without the mapping, because %s", DisplayName(f.Name), reason))
+	return nil
 }

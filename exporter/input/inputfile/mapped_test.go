@@ -17,7 +17,7 @@ import (
 func TestMappingAppliesToAPossibleChatLogOnlyIfItYieldsAnEvent(t *testing.T) {
 	const row = `{"chat_id":"1","timestamp":"2026-03-09T10:00:00Z","question":"hi","answer":"hello"}` + "\n"
 	const quotedJSON = table + "1,2026-03-09T10:00:09Z,bot,\"see\n{\"\"a\"\": 1}\"\n"
-	const noEvent, notJSON = "which yields no valid event from it", "because it does not start with JSON"
+	const noEvent, notJSON = "because the mapping yields no valid event from it", "because it does not start with JSON"
 	own := `{"own":true,` + row[1:]
 	cfg := config.Defaults()
 	var err error
@@ -31,7 +31,7 @@ func TestMappingAppliesToAPossibleChatLogOnlyIfItYieldsAnEvent(t *testing.T) {
 	}{
 		"JSON lines":            {content: row, want: ChatLog, warning: noEvent},
 		"JSON array":            {content: "[" + row + "]", want: ChatLog, warning: noEvent},
-		"CSV that quotes JSON":  {content: quotedJSON, testsMapping: true, want: ChatLog, warning: notJSON},
+		"CSV that quotes JSON":  {content: quotedJSON, want: ChatLog, warning: notJSON},
 		"CSV":                   {content: table, want: ChatLog, warning: notJSON},
 		"array after a comment": {content: "// export\n[" + own + "]", want: ChatLog, warning: notJSON},
 		"CSV with named column": {content: table, column: "chat=chat_id", want: ChatLog},
@@ -48,7 +48,9 @@ func TestMappingAppliesToAPossibleChatLogOnlyIfItYieldsAnEvent(t *testing.T) {
 			t.Run(name+" in a "+source, func(t *testing.T) {
 				var stderr strings.Builder
 				std := console.Stdio{In: strings.NewReader(c.content), Err: &stderr}
-				f := &File{Name: path, TestsMapping: c.testsMapping, Config: cfg, Std: std, Logger: slog.New(slog.DiscardHandler)}
+				f := &File{Name: path, Config: cfg, Std: std, Logger: slog.New(slog.DiscardHandler)}
+				f.TestsMapping = c.testsMapping
+				f.RequiresMapping = c.testsMapping
 				defer f.Close()
 				if c.column != "" {
 					require.NoError(t, f.ChatLog.SetColumn(c.column))
@@ -63,6 +65,13 @@ func TestMappingAppliesToAPossibleChatLogOnlyIfItYieldsAnEvent(t *testing.T) {
 					require.NoError(t, err)
 					require.Equal(t, c.content, string(content))
 				}
+			})
+		}
+		if c.warning != "" {
+			t.Run(name+" with the flag", func(t *testing.T) {
+				f := &File{Name: testutil.TempFile(t, "input", c.content), RequiresMapping: true, Config: cfg, Logger: slog.New(slog.DiscardHandler)}
+				defer f.Close()
+				require.ErrorContains(t, f.Open(t.Context()), "--mapping.file does not fit the file, "+c.warning)
 			})
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 // fillCall sets the event fields that LLM calls and tool calls have in common.
 func (s *Step) fillCall(e *event.Event) {
-	e.Error = s.ReportedError()
+	e.Error = event.ErrorType(s.ReportedError())
 	e.Agent = s.actingAgent()
 	timed := s.TimedSpan()
 	hasTimes := timed != nil && timed.Start() != 0 && timed.Start() <= timed.End()

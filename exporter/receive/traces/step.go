@@ -33,6 +33,13 @@ func (s *Step) InTurn() bool { return s.turn != nil }
 // spans.
 func (s *Step) IsCall() bool { return s.Kind() == event.LLMCalled || span.MayHaveOwnCalls(s) }
 
+func (s *Step) runFailed() bool {
+	if s.InChats() {
+		return s.assembled.RunFailed()
+	}
+	return s.RunFailed()
+}
+
 // PricingDetails returns the pricing details of an LLM call.
 func (s *Step) PricingDetails() span.PricingDetails { return span.PricingOf(s) }
 

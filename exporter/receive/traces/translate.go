@@ -114,7 +114,7 @@ func (t *Translator) writeAgentRun(s *Step) bool {
 		t.writeStepEvent(s, "/call", s.End(), &call)
 	}
 	finished := event.Event{Kind: event.AgentFinished, Agent: agent, Result: event.Success}
-	if s.ErrorName() != "" {
+	if s.runFailed() {
 		finished.Result = event.Failed
 	}
 	return t.writeStepEvent(s, "", cmp.Or(s.End(), s.Start()), &finished)

@@ -193,7 +193,7 @@ var commandLoops = map[string]func(*installation) (check func(*testing.T)){
 	// an error.
 	"simulate": func(in *installation) func(*testing.T) {
 		const subjects = "bot.events.simulated.>"
-		p := in.run("simulate", "--rate=5", "--nats.subjects="+subjects)
+		p := in.run("simulate", "--force", "--rate=5", "--nats.subjects="+subjects)
 		p.Until("simulate publishes", func() bool { return !in.lastStored(subjects).IsZero() })
 		return func(t *testing.T) {
 			now := time.Now()

@@ -47,7 +47,7 @@ func TestStatusPageShowsLikelyMistakesWithoutPersonalData(t *testing.T) {
 		"In events from bot texts, data.message looks like message text",
 		"In rejected events, data.message is missing, too long or not a string; data.message is the ID of the message, not its text.",
 		"In events from bot template, data.user contains a template that was not expanded",
-		"In events from bot template, data.content is ignored, but is stored in NATS",
+		"In events from bot template, data.content is ignored, but NATS stores it",
 		"In rejected events, data.conversation_id is unknown and ignored; did you mean chat?</p>",
 		"In events from bot usage, data.prompt_tokens is unknown and ignored; did you mean input_tokens?</p>",
 		"The value comes from the user ID in the bot's traces",

@@ -87,6 +87,8 @@ func TestEventsOfChatAreExplained(t *testing.T) {
 		{0, event.Event{Kind: event.Custom, Key: "sale"}, "custom: custom event sale counted"},
 		{0, event.Event{Kind: event.Custom, Key: "sale", ID: "1"}, "custom: skipped as a duplicate"},
 		{0, event.Event{Kind: event.Custom, Key: "sale", Env: "test"}, "custom: ignored because data.env is test"},
+		{0, event.Event{Kind: event.Custom, Key: "sale", Env: "prod"}, "custom: custom event sale counted"},
+		{0, event.Event{Kind: event.Custom, Key: "sale", Env: "dev"}, "custom: ignored because data.env names a staging environment, and the bot also runs in production"},
 		{0, event.Event{Kind: event.ChatEnded, Resolved: true}, "chat.ended: chat closed; outcome: escalated, duration: 1m4s, user messages: 1"},
 		{0, event.Event{Kind: event.CSATSubmitted, Score: 4}, "csat.submitted: chat has already ended; CSAT rating 4; unknown user (data.user is absent)"},
 		{0, event.Event{Kind: event.CSATSubmitted, Score: 5, User: "ada"}, "csat.submitted: chat has already ended; CSAT rating changed from 4 to 5; user counted as active"},
@@ -173,7 +175,7 @@ func TestIntegrationMistakesAreDetected(t *testing.T) {
 		},
 		"data.error has 27 different values in 27 events, and each value creates new time series; use a small set of fixed names, such as timeout": func(i int) []event.Event {
 			call := func(n int) event.Event {
-				return event.Event{Kind: event.ToolCalled, Tool: "crm", Error: fmt.Sprintf("request %d-%d timed out", i, n)}
+				return event.Event{Kind: event.ToolCalled, Tool: "crm", Error: fmt.Sprintf("timeout_%d_%d", i, n)}
 			}
 			return []event.Event{{Kind: event.MessageUser, User: user(i)}, {Kind: event.MessageBot}, call(1), call(2), call(3)}
 		},

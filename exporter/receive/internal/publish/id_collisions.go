@@ -25,18 +25,20 @@ type idEntry struct {
 const trackedIDs = 4096
 
 // TrackID records an event's ID and payload, so that the Publisher can report a different event that reuses the ID. Call it before
-// publishing the message and before adding a timestamp to it.
-func (p *Publisher) TrackID(m *nats.Msg, kind event.Kind) { p.ids.track(m, kind) }
+// publishing the message, with the payload as it was received, because a retry can get another timestamp.
+func (p *Publisher) TrackID(m *nats.Msg, received []byte, kind event.Kind) {
+	p.ids.track(m, received, kind)
+}
 
 // track records hashes of the message's ID and payload.
-func (t *idTracker) track(m *nats.Msg, kind event.Kind) {
+func (t *idTracker) track(m *nats.Msg, received []byte, kind event.Kind) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.entries == nil {
 		t.entries = make([]idEntry, trackedIDs)
 	}
 	id := xxhash.Sum64String(m.Header.Get(nats.MsgIdHdr))
-	payload := xxhash.Sum64(m.Data)
+	payload := xxhash.Sum64(received)
 	switch entry := &t.entries[id%trackedIDs]; {
 	case entry.id != id:
 		*entry = idEntry{id: id, payload: payload, kind: kind}

@@ -16,8 +16,8 @@ func TestReusedIDBecomesADeadLetterButARetryDoesNot(t *testing.T) {
 	b := receivetest.Start(t)
 	p := newPublisher(t, b.Conn)
 	for _, payload := range []string{"first", "first", "other", "first"} {
-		m := p.Message(&event.Event{Source: "/shop", ID: "1", Bot: "shop", Channel: "web"}, nil, []byte(payload))
-		p.TrackID(m, event.MessageUser)
+		m := p.Message(&event.Event{Source: "/shop", ID: "1", Bot: "shop", Channel: "web"}, []byte(payload))
+		p.TrackID(m, m.Data, event.MessageUser)
 		require.NoError(t, publishAll(t.Context(), p, slices.Values([]*nats.Msg{m})))
 	}
 	stopped, stop := context.WithCancel(t.Context())

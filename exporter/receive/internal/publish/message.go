@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
-	"maps"
 	"strings"
 
 	"github.com/nats-io/nats.go"
@@ -12,9 +11,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Message returns the NATS message for an event with the given payload. The header must contain
-// only CloudEvents attributes, because JetStream could interpret other headers as commands.
-func (p *Publisher) Message(e *event.Event, header map[string][]string, payload []byte) *nats.Msg {
+// Message returns the NATS message for an event with the given payload.
+func (p *Publisher) Message(e *event.Event, payload []byte) *nats.Msg {
 	var buffer [16]byte
 	key := appendPartitionKey(buffer[:0], e)
 	m := &nats.Msg{
@@ -22,7 +20,6 @@ func (p *Publisher) Message(e *event.Event, header map[string][]string, payload 
 		Header:  nats.Header{},
 		Data:    payload,
 	}
-	maps.Copy(m.Header, header)
 	m.Header.Set(nats.MsgIdHdr, e.MessageID())
 	return m
 }

@@ -28,7 +28,7 @@ func TestPartitionKey(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c.event.Bot, c.event.Channel = "My Shop", "web"
 			p := &Publisher{subject: "bot.events"}
-			require.Equal(t, c.event.Subject(c.want), p.Message(&c.event, nil, nil).Subject)
+			require.Equal(t, c.event.Subject(c.want), p.Message(&c.event, nil).Subject)
 		})
 	}
 }
@@ -38,7 +38,7 @@ func TestEventsWithoutChatOrUserShareSubjects(t *testing.T) {
 	for i := range 5000 {
 		trace := fmt.Sprintf("%032x", i)
 		for _, chat := range []string{"", trace} {
-			subjects[p.Message(&event.Event{Source: "/opentelemetry/shop", ID: trace + "/span", Chat: chat}, nil, nil).Subject] = true
+			subjects[p.Message(&event.Event{Source: "/opentelemetry/shop", ID: trace + "/span", Chat: chat}, nil).Subject] = true
 		}
 	}
 	require.Len(t, subjects, 256)

@@ -40,6 +40,6 @@ type Host struct {
 // Publisher stores messages in JetStream. See [publish.Publisher] for the methods.
 type Publisher interface {
 	Subject() string
-	Message(e *event.Event, header map[string][]string, payload []byte) *nats.Msg
+	Message(e *event.Event, payload []byte) *nats.Msg
 	Publish(ctx context.Context, messages iter.Seq[*nats.Msg]) (oversized []*nats.Msg, err error)
 }

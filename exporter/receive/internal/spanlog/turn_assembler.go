@@ -152,7 +152,7 @@ func (a *turnAssembler) translate(completed *turns.Completed, m *stream.Message,
 		payload = a.host.AddCost(e, payload, step.PricingDetails())
 		outcome.Add(step, e, len(payload) != size)
 		e.User = cmp.Or(e.User, step.User()) // all events of a chat go to the same partition
-		next.value = a.host.Publisher.Message(e, nil, payload)
+		next.value = a.host.Publisher.Message(e, payload)
 		out.events = append(out.events, next)
 	}
 	a.translator.Reject = func(_ *traces.Step, why *event.Reject, _ string) {

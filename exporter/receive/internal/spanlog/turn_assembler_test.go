@@ -44,7 +44,7 @@ func TestTurnGetsItsPathAndCostAndIsReportedUnlessReplayed(t *testing.T) {
 	}
 
 	require.Len(t, out.events, receivetest.EventsPerTurn)
-	ofUser := r.store.host.Publisher.Message(&event.Event{Bot: "bank", Channel: "sms", User: "u-1"}, nil, nil)
+	ofUser := r.store.host.Publisher.Message(&event.Event{Bot: "bank", Channel: "sms", User: "u-1"}, nil)
 	for _, e := range out.events {
 		require.Equal(t, ofUser.Subject, e.value.Subject)
 		require.Equal(t, "priced", string(e.value.Data))

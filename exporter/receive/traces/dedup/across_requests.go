@@ -77,7 +77,7 @@ func (d *Deduplicator) await(id digest, nested descendant) {
 	d.rotate()
 	list := d.current.descendants[id]
 	equivalent := func(o descendant) bool {
-		return o.dedupKey == nested.dedupKey && o.bot == nested.bot && o.byAgent == nested.byAgent
+		return o.dedupKey == nested.dedupKey && o.bot == nested.bot && o.byAgent == nested.byAgent && o.outcome == nested.outcome
 	}
 	if i := slices.IndexFunc(list, equivalent); i >= 0 {
 		if list[i].delivery.failed() {

@@ -37,7 +37,8 @@ type descendant struct {
 	byAgent           bool // there is an agent span between the nested span and the ancestor being checked
 	viaEarlierRequest bool // the walk up the parents has passed a span of an earlier request, so it may be in a cycle
 	tokens            bool
-	step              *Step // nil if the step arrived in an earlier request
+	outcome           workOutcome // if set, the descendant only reports this outcome
+	step              *Step       // nil if the step arrived in an earlier request
 	delivery          *Delivery
 }
 
@@ -101,6 +102,9 @@ func (b *batch) deduplicate(steps []*Step) {
 			d.call = !s.IsOutsideTotals()
 			d.byAgent = true
 			b.notifyAncestors(s.parentDigest, d)
+		}
+		if b.partial {
+			b.reportOutcome(s)
 		}
 		b.recallDescendants(s)
 	}
@@ -216,6 +220,12 @@ func (b *batch) notifyAncestors(id digest, d descendant) {
 // be checked.
 func (b *batch) absorb(s *Step, d *descendant) bool {
 	switch {
+	case d.outcome != 0: // The model can go on after a tool has failed.
+		if s.Kind() == event.ToolCalled {
+			return true
+		}
+		s.work |= d.outcome
+		return false
 	case s.Kind() == event.AgentFinished && d.call:
 		if d.dedupKey == span.ChatKey && d.tokens && b.partial {
 			b.instrumented.add(s.agentKey())

@@ -28,6 +28,8 @@ type Step struct {
 	depth      int     // nesting depth, counting only LLM calls, tool calls and agent runs
 	walk       int     // for cycle detection: which walk of breakCycles first visited this step; 0 if none has
 
+	work workOutcome // the outcomes of the nested LLM calls and agent runs
+
 	segment      Segment // from the span or its nearest ancestor that has a segment
 	segmentKnown bool    // segmentMemory.inherit has visited the step
 }

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
 // This file lists the exceptions that instrumentations record as errors although nothing has failed.
@@ -185,7 +187,7 @@ func (s *Span) noteStatusMessage(message string) {
 
 // vagueErrors lists error types that say no more than the status ERROR does. The number is the code
 // of the DOMException that JavaScript throws for an aborted operation.
-var vagueErrors = []string{"", otherError, "Error", "Exception", "error", "unknown", "DOMException", "20"}
+var vagueErrors = []string{"", event.OtherError, "Error", "Exception", "error", "unknown", "DOMException", "20"}
 
 // isVague reports whether an error type leaves open what happened. Go's types, which start with an
 // asterisk, usually belong to a wrapper around the actual error.

@@ -51,7 +51,7 @@ func genkitName(name string, found *attributes) {
 // error of a failed turn and reports it only as its finish reason.
 func genkitOutput(output string, found *attributes) {
 	if strings.Contains(output, `"failed"`) && firstString(output, "finishReason") == "failed" {
-		found.add("genkit.error", otherError)
+		found.add("genkit.error", event.OtherError)
 	}
 	genkitUsage(output, found)
 }

@@ -74,7 +74,7 @@ func refineLangfuse(s *Step) {
 // OK.
 func langfuseError(level string, found *attributes) {
 	if level == "ERROR" {
-		found.add("langfuse.error", otherError)
+		found.add("langfuse.error", event.OtherError)
 	}
 }
 

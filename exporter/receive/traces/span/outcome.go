@@ -13,9 +13,6 @@ import (
 
 // This file decides whether a span failed, or ended because of control flow (see control_flow.go).
 
-// otherError is OpenTelemetry's value of error.type for errors that have no name.
-const otherError = "_OTHER"
-
 // outcome describes how a span ended.
 type outcome struct {
 	errorName   string // type of the error that ended the span; never an error message
@@ -60,7 +57,7 @@ func (s *Step) readOutcome() {
 	case s.cause.isControlFlow():
 		s.endByControlFlow(s.cause)
 	case s.errorName == "" && s.status == trace.Status_STATUS_CODE_ERROR:
-		s.errorName = cmp.Or(s.exception, otherError)
+		s.errorName = cmp.Or(s.exception, event.OtherError)
 	}
 }
 
@@ -82,7 +79,7 @@ func (s *Step) hasUnexplainedError() bool {
 	if s.cause == aborted {
 		return s.errorName != ""
 	}
-	return s.errorName == otherError && !s.raised && s.cause == ""
+	return s.errorName == event.OtherError && !s.raised && s.cause == ""
 }
 
 // UnwindTime is the longest time that an exception takes to pass from a span to the enclosing spans.

@@ -133,7 +133,7 @@ func (s *Step) recognize(span *Span, path Path) {
 	s.guess()
 	isCall := s.kind == event.LLMCalled || s.kind == event.ToolCalled
 	if isCall && s.failedWithoutStatus() {
-		s.errorName = cmp.Or(s.errorName, s.exception, otherError)
+		s.errorName = cmp.Or(s.errorName, s.exception, event.OtherError)
 	}
 	switch {
 	case s.kind == event.ToolCalled:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/util/bounded"
 )
@@ -128,6 +129,7 @@ func (a *Assembler) Complete(at int64, isHandoverTool func(tool string) bool) *C
 		done = a.count(root, out, done)
 	}
 	for _, n := range done {
+		n.runFailed = n.Kind() == event.AgentFinished && n.ending() == endsWithError
 		if n.ranTools != nil && a.stateOf(n.Bot()).hasToolSpans {
 			n.ranTools = nil // the tools are counted from their own spans
 		}

@@ -18,6 +18,7 @@ type Step struct {
 	turn        *Turn
 	ranTools    []string
 	merged      *dedup.Step
+	runFailed   bool
 
 	// These fields serve only diagnostics.
 	purpose       Purpose
@@ -57,3 +58,6 @@ func (s *Step) RanTools() []string { return s.ranTools }
 
 // IsStrayHandover reports whether the step calls a handover tool outside any turn, so that no handover is counted.
 func (s *Step) IsStrayHandover() bool { return s.strayHandover }
+
+// RunFailed reports whether the span is an agent run that has failed. Unlike its turn, a run that the user has stopped has not.
+func (s *Step) RunFailed() bool { return s.runFailed }

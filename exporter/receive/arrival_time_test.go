@@ -34,11 +34,11 @@ func TestEventWithoutTimeGetsArrivalTime(t *testing.T) {
 		body   string
 		header []string
 	}{
-		"structured":                       {body: bare},
-		"null":                             {body: strings.Replace(customEvent, `"time":"2026-12-24T09:00:00Z"`, `"t\u0069me" : null`, 1)},
-		"binary":                           {body: data, header: binary},
-		"batch":                            {body: "[" + bare + "]"},
-		"time would exceed the size limit": {body: full},
+		"structured":        {body: bare},
+		"null":              {body: strings.Replace(customEvent, `"time":"2026-12-24T09:00:00Z"`, `"t\u0069me" : null`, 1)},
+		"binary":            {body: data, header: binary},
+		"batch":             {body: "[" + bare + "]"},
+		"at the size limit": {body: full},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newReceiver(t, Config{})
@@ -52,10 +52,8 @@ func TestEventWithoutTimeGetsArrivalTime(t *testing.T) {
 			require.NoError(t, decoder.Decode(stored[0].Header, stored[0].Data, &e))
 			require.NoError(t, event.NewDecoder(event.Config{}).Decode(nil, []byte(customEvent), &want))
 			want.Time = e.Time
-			if want.HasTime = name != "time would exceed the size limit"; want.HasTime {
-				require.GreaterOrEqual(t, e.Time, before)
-				require.LessOrEqual(t, e.Time, after)
-			}
+			require.GreaterOrEqual(t, e.Time, before)
+			require.LessOrEqual(t, e.Time, after)
 			require.Equal(t, want, e)
 		})
 	}
