@@ -111,6 +111,9 @@ func (p *platform) run(t *testing.T, b *broker) *bento {
 	if p.replaceInput {
 		input = []string{"--set", "input.type=http_server", "--set", "input.http_server.address=" + address}
 	}
+	if !p.keepsBuffer { // Without a buffer, the response shows that the events are stored.
+		input = append(input, "--set", "buffer.type=none")
+	}
 	run := &bento{
 		platform: p, health: "http://" + health + "/ready", url: "http://" + address + p.path, client: http.Client{Timeout: proctest.Timeout},
 		command: func() *exec.Cmd {

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -55,8 +56,10 @@ func testCrash(t *testing.T, p *platform, body string) {
 		func() { run.Kill(); run.start(t) },
 		func() {
 			b.Kill()
-			before := failed.Load()
-			run.Until("a request fails because NATS is down", func() bool { return failed.Load() > before })
+			// The Chatwoot bridge retries by itself instead of failing the request.
+			failures := func() int { return int(failed.Load()) + strings.Count(run.Out.String(), "Failed to send message:") }
+			before := failures()
+			run.Until("an event fails because NATS is down", func() bool { return failures() > before })
 			b.Start()
 		},
 		func() { b.Kill(); run.Kill(); b.Start(); run.start(t) },

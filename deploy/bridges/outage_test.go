@@ -138,9 +138,35 @@ func TestContainerCommandsWaitForNATS(t *testing.T) {
 				status, _ := run.send([]byte("becomes a dead letter"))
 				return status == run.accepted()
 			})
-			assert.Equal(t, 1, b.count(t, "BOT_EVENTS"))
+			run.Until("the event is stored", func() bool { return b.count(t, "BOT_EVENTS") == 1 })
 		})
 	}
+}
+
+// Chatwoot does not wait for NATS, so its bridge must confirm each request at once.
+func TestChatwootBridgeStoresTheRequestsOfAShortOutageInOrder(t *testing.T) {
+	t.Parallel()
+	b := startBroker(t)
+	chatwoot := *platformNamed(t, "chatwoot")
+	chatwoot.keepsBuffer = true
+	run := chatwoot.run(t, b)
+	awaitOutputs(run.Process)
+	b.Kill()
+
+	for _, body := range fixtures(t, run.name) {
+		status, answer := run.send(body)
+		require.Equal(t, run.accepted(), status, answer)
+	}
+	run.Until("the bridge has missed its bucket", func() bool { return strings.Contains(run.Out.String(), bucketWarning) })
+	b.endOutage(t)
+
+	want := read(t, filepath.Join(run.name, "events.ndjson"))
+	run.Until("all events are stored", func() bool { return b.count(t, "BOT_EVENTS") >= bytes.Count(want, []byte("\n")) })
+	var got []byte
+	for _, m := range b.stored(t, 1) {
+		got = append(append(got, m.Data...), '\n')
+	}
+	assert.Equal(t, string(want), string(got))
 }
 
 func TestNATSBridgeCountsStreamExactlyAfterLongOutage(t *testing.T) {

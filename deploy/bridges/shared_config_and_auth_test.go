@@ -34,10 +34,11 @@ func TestBridgesShareIdenticalCommonPart(t *testing.T) {
 		text = strings.NewReplacer("  processors: [resource: save_state]\n", "", "resource: save_state, ", "").Replace(text)
 		return strings.NewReplacer(`"/`+name+`"`, `"/NAME"`, "dead."+name+".", "dead.NAME.").Replace(text)
 	}
-	queueBridges := []string{"nats", "rasa"}
-	assert.Equal(t, common("nats"), common("rasa"))
+	queueBridges := []string{"nats", "rasa", "chatwoot"}
 	for _, name := range names {
-		if !slices.Contains(queueBridges, name) {
+		if slices.Contains(queueBridges, name) {
+			assert.Equal(t, common("nats"), common(name), name)
+		} else {
 			assert.Equal(t, withoutRetries(t, common("nats")), common(name), name)
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -60,7 +61,8 @@ func TestRestartsChangeNoEvent(t *testing.T) {
 			require.NoError(t, err)
 			status, err := bucket.Status(t.Context())
 			require.NoError(t, err)
-			assert.Equal(t, 24*time.Hour, status.TTL())
+			assert.Equal(t, session.CaseWindow+24*time.Hour, status.TTL())
+			assert.Contains(t, string(read(t, filepath.Join(name, name+".yaml"))), "memory: {default_ttl: 192h}")
 			assert.EqualValues(t, 1, status.History())
 			keys, err := bucket.Keys(t.Context())
 			require.NoError(t, err)
@@ -165,7 +167,7 @@ func TestPermissionsInGuideSurviveRestart(t *testing.T) {
 			t.Parallel()
 			b := startRestrictedBroker(t, allowed...)
 			if creator == "administrator" {
-				_, err := b.js.CreateKeyValue(t.Context(), jetstream.KeyValueConfig{Bucket: "bot_bridges", TTL: 24 * time.Hour})
+				_, err := b.js.CreateKeyValue(t.Context(), jetstream.KeyValueConfig{Bucket: "bot_bridges", TTL: 192 * time.Hour})
 				require.NoError(t, err)
 			}
 			run := runAsBridgeUser(t, b)

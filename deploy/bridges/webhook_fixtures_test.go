@@ -33,6 +33,7 @@ import (
 
 // platform describes how a chat platform sends requests to its bridge.
 type platform struct {
+	keepsBuffer  bool
 	name         string
 	env          []string
 	path         string
