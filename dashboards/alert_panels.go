@@ -200,7 +200,7 @@ func (b *board) alertList() *panel {
 		addColumn(incidentView.Name, "Runbook", b.runbookCell())
 
 	subject := []metric.Label{alertName, metric.Bot, metric.Channel, alertSegment, alertTool}
-	starts := promql.Scope{}.Of(alertsActiveSince).Each().AndIgnoring(alertState, b.firingAlerts().Each())
+	starts := promql.Scope{}.Of(alertsActiveSince).Each().AndIgnoring(b.firingAlerts().Each(), alertState)
 	oldest := b.withIncidentView(starts.Lowest(subject...))
 	since := oldest.JoinLabels(alertRule, alertName, alertBaseline, alertWindow, incidentView).
 		Min(append(subject, severity, alertModule, alertRule, incidentView)...)

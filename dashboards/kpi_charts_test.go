@@ -82,7 +82,7 @@ func TestChartsReadEveryStepInFull(t *testing.T) {
 					continue
 				}
 				assert.Contains(t, q.Expr, "["+string(promql.Interval), "%s: %s", d.UID, *p.Title)
-				for _, m := range window.FindAllStringSubmatch(q.Expr, -1) {
+				for _, m := range window.FindAllStringSubmatch(sumOfParts.ReplaceAllString(q.Expr, ""), -1) {
 					ranksOrFilters := m[2] != "" || strings.Contains(q.Expr, "bot_exporter_ready")
 					assert.True(t, m[1] == string(promql.Interval) || ranksOrFilters, "%s: %s reads %s", d.UID, *p.Title, m[0])
 				}
@@ -98,7 +98,7 @@ func assertWindowsCoverSteps(t *testing.T, p *Panel, expr string) {
 	for _, length := range []time.Duration{time.Hour, day, 5 * day, 7 * day, 30 * day, 90 * day, 365 * day} {
 		v, err := p.View(length, time.Time{})
 		require.NoError(t, err)
-		for _, m := range regexp.MustCompile(`\[(\w+)`).FindAllStringSubmatch(v.Fill(expr), -1) {
+		for _, m := range regexp.MustCompile(`\[(\w+)`).FindAllStringSubmatch(v.Fill(sumOfParts.ReplaceAllString(expr, "")), -1) {
 			window, err := time.ParseDuration(m[1])
 			require.NoError(t, err)
 			assert.GreaterOrEqual(t, window, v.Step, "%s in a range of %s", *p.Title, length)

@@ -33,8 +33,10 @@ func lowIsBad(baseline *collectors.Baseline) bool { return baseline.Scale.Worst 
 
 // usualOver returns the value that a baseline expected in a trailing window.
 func (b *board) usualOver(baseline *collectors.Baseline, w promql.Window, by ...metric.Label) promql.Expr {
-	expected := b.ofBaseline(collectors.BaselineExpected, baseline).In(b.sampled(w), by...)
-	return expected.Div(b.usualCases(baseline, w, by...))
+	ratio := *b
+	ratio.scope = b.scope.Summed()
+	expected := ratio.ofBaseline(collectors.BaselineExpected, baseline).In(b.sampled(w), by...)
+	return expected.Div(ratio.usualCases(baseline, w, by...))
 }
 
 // ofKnownChannels returns the increase of a baseline's counter, without the channels for which its KPI is unknown.

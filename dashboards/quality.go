@@ -2,6 +2,7 @@ package dashboards
 
 import (
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
 func qualityModule() module {
@@ -57,8 +58,8 @@ func qualityBoard(b *board) {
 			key("Evaluator", judge, append(freeFormColumn(), minWidth(120))...).
 			key("Label", judgment, filterable(), mapped(otherMapping(), valueMapping("", scoreOnly), ifNull(scoreOnly, neutral)), minWidth(100)).
 			kpi("Count", all).
-			column("Percentage", b.total(all, judge, judgment).Per(b.total(all, judge)), units[collectors.UnitRatio]...).sortBy("Count").
-			noValue(noEvaluation),
+			column("Percentage", b.perTotal(all, []metric.Label{judge, judgment}, all, judge), units[collectors.UnitRatio]...).
+			sortBy("Count").noValue(noEvaluation),
 		checks.kpi("Checks", collectors.Checks, bar(primary)...).
 			shareColumn("Flag rate", collectors.FlaggedChecks.Numerator, collectors.Checks.Numerator).
 			shareColumn("Block rate", collectors.BlockedChecks.Numerator, collectors.Checks.Numerator).sortBy("Checks").noValue(noCheck),

@@ -10,7 +10,6 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
@@ -83,8 +82,8 @@ func (c *checker) quietBetween(ctx context.Context, cfg rules.Config, subject mo
 	before := min(adjacent, a.until.Sub(a.from))
 	after := min(adjacent, b.until.Sub(b.from))
 	scope := ruleScope(cfg.Selector)
-	for _, l := range append(cfg.InstallationLabels(), metric.Bot, metric.Channel) {
-		scope.BotChannel = append(scope.BotChannel, fmt.Sprintf("%s=%q", l.Name, subject[model.LabelName(l.Name)]))
+	for name, value := range subject { // The traffic lacks some of an alert's labels, such as tool.
+		scope.BotChannel = append(scope.BotChannel, promql.EqualOrMissing(string(name), string(value)))
 	}
 	// Some bots report only their calls, so the first kind of traffic that the bot had decides.
 	var shares []promql.Expr

@@ -33,11 +33,11 @@ var acceptedSettings = []struct {
 	file         string // generated file to inspect; defaults to rulesManifest
 	has          string
 }{
-	{name: "fixed cost threshold", config: "rules: {alerts: {BotModelCostHigh: {factor: 0, above: 50}}}", has: "(increase(bot_llm_cost_total[1d]))) > 50\n"},
+	{name: "fixed cost threshold", config: "rules: {alerts: {BotModelCostHigh: {factor: 0, above: 50}}}", has: ") > 50\n"},
 	{name: "rate threshold of zero", config: "rules: {alerts: {BotFallbackRateHigh: {above: 0}}}", has: "(threshold 0%)."},
 	{name: "raised threshold", config: "rules: {alerts: {BotHandoverRateHigh: {above: 0.6}}}", has: "the chat handover rate is higher than usual"},
 	{name: "point between thousands", config: "rules: {alerts: {BotCSATLow: {min_count: 7.000}}}",
-		warning: `min_count is "7.000"; it is read as 7; write 7000`, has: "[7d]))) >= 7)"},
+		warning: `min_count is "7.000"; it is read as 7; write 7000`, has: ") >= 7\n"},
 	{name: "alerts without a value", config: "rules:\n  alerts:\n  overrides: [{bot: shop, alerts: {BotCSATLow: {below: 2.25}}}]", has: "or 2.25 * group"},
 
 	{name: "runbooks with hash routing", config: "rules: {runbook_url: 'https://docs.example.com/#/runbooks'}",

@@ -33,15 +33,15 @@ var (
 // alert fired" from "no rules are loaded".
 func (s Scope) Alerts(length time.Duration, countStarts bool) (string, error) {
 	const step Window = "5m" // an alert that resolves and fires again within one step is counted once
-	s = Scope{Target: s.Target, Installation: DefaultInstallation}
-	ofRules := Scope{Target: ifLabelExists(s.Target), Installation: DefaultInstallation}
+	s = Scope{Target: s.Target, Installation: Location}
+	ofRules := Scope{Target: ifLabelExists(s.Target), Installation: Location}
 	own := func(series Selector) Expr {
 		e := withoutForeignAlerts(series)
 		if len(s.Target) == 0 {
 			return e
 		}
 		// The alerts of older rules have only the label job.
-		e = e.Unless(s.unselected(self.Ready, DefaultInstallation...), DefaultInstallation...)
+		e = e.Unless(s.unselected(self.Ready, Location...), Location...)
 		e = e.Unless(s.unselected(self.Ready, Job), Job)
 		return s.withoutOtherBudgets(e)
 	}
@@ -83,7 +83,7 @@ func ifLabelExists(target []string) (list []string) {
 		case m.Matches(""):
 			list = append(list, m.String())
 		case m.Type == labels.MatchEqual:
-			list = append(list, labelSyntax(m.Name)+"=~"+quote(regexp.QuoteMeta(m.Value)+"|"))
+			list = append(list, EqualOrMissing(m.Name, m.Value))
 		case m.Type == labels.MatchRegexp:
 			list = append(list, labelSyntax(m.Name)+"=~"+quote(m.Value+"|"))
 		}
@@ -91,10 +91,15 @@ func ifLabelExists(target []string) (list []string) {
 	return list
 }
 
+// EqualOrMissing returns a matcher for the series that have a label's value, or lack the label.
+func EqualOrMissing(name, value string) string {
+	return labelSyntax(name) + "=~" + quote(regexp.QuoteMeta(value)+"|")
+}
+
 // withoutOtherBudgets removes the budget alerts of unselected clusters, namespaces and bots. These alerts have no job
 // label, so only they match a group without one.
 func (s Scope) withoutOtherBudgets(e Expr) Expr {
-	places := s.unselected(self.Ready, DefaultInstallation[:len(DefaultInstallation)-1]...)
+	places := s.unselected(self.Ready, Location[:len(Location)-1]...)
 	// An alert without these labels can cover several places.
 	places = places.match("unless", Number(1).Func("vector"), precAnd, nil)
 	e = e.match("unless on (cluster, namespace, job)", places, precAnd, nil)

@@ -82,7 +82,7 @@ func (s Selector) overParts(function string) Expr {
 		if rest := cuts[len(cuts)-1] - end; rest > 0 {
 			part = s.Ago(For(rest))
 		}
-		parts = append(parts, part.EachOver(function, For(end-start)).WithLabel(partLabel, strconv.Itoa(i)))
+		parts = append(parts, part.changeOfEach(function, For(end-start)).WithLabel(partLabel, strconv.Itoa(i)))
 		start = end
 	}
 	return Union(parts...)

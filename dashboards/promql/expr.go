@@ -4,8 +4,7 @@
 // does no I/O.
 //
 // Counters are read with increase, which extrapolates and is accurate to about 0.1% over a day.
-// Queries sum over all exporters, so replicas that read the same stream must be merged with
-// [Scope.Replicas] or they are counted twice.
+// Queries sum over all exporters, after they have merged the replicas that [Scope.Replicas] describes.
 package promql
 
 import (
@@ -24,6 +23,7 @@ type Expr struct {
 	text   string
 	prec   precedence
 	labels []string // label names of the result, sorted
+	extra  []string // further labels that only some series of a union have
 	scalar bool
 	defs   []*metric.Def
 	err    error
@@ -97,13 +97,35 @@ func (e Expr) Aggregate(op string, by ...metric.Label) Expr {
 			return fail("%s by: unknown label %q; available labels are %v", op, l.Name, e.labels)
 		}
 	}
-	if len(names) > 0 {
+	switch {
+	case slices.Contains(names, OtherTargetLabels.Name):
+		op += " without (" + labelsOtherThan(names, e) + ") "
+	case len(names) > 0:
 		op += " by (" + strings.Join(names, ", ") + ") "
 	}
-	e.text = op + "(" + e.text + ")"
-	e.prec = precAtom
+	e = e.wrap(op+"(", ")")
 	e.labels = slices.Sorted(slices.Values(names))
+	e.extra = nil
 	return e
+}
+
+// labelsOtherThan lists the labels that the series of the expressions can have, apart from the given labels.
+func labelsOtherThan(names []string, list ...Expr) string {
+	var others []string
+	for _, e := range list {
+		others = slices.Concat(others, e.labels, e.extra)
+	}
+	others = slices.DeleteFunc(others, func(l string) bool { return slices.Contains(names, l) })
+	slices.Sort(others)
+	return strings.Join(slices.Compact(others), ", ")
+}
+
+// on returns the clause that matches the series of e and o on the given labels.
+func (e Expr) on(names []string, o Expr) string {
+	if slices.Contains(names, OtherTargetLabels.Name) {
+		return " ignoring (" + labelsOtherThan(names, e, o) + ")"
+	}
+	return " on (" + strings.Join(names, ", ") + ")"
 }
 
 // MostEqual returns the largest number of series in each group that have the same value.
@@ -157,7 +179,9 @@ func (e Expr) subquery(function string, w, step Window, modifier string) Expr {
 func (e Expr) Without(op string, labels ...metric.Label) Expr {
 	names := labelNames(labels)
 	e = e.wrap(op+" without ("+strings.Join(names, ", ")+") (", ")")
-	e.labels = slices.DeleteFunc(slices.Clone(e.labels), func(l string) bool { return slices.Contains(names, l) })
+	isRemoved := func(l string) bool { return slices.Contains(names, l) }
+	e.labels = slices.DeleteFunc(slices.Clone(e.labels), isRemoved)
+	e.extra = slices.DeleteFunc(slices.Clone(e.extra), isRemoved)
 	return e
 }
 
@@ -250,7 +274,7 @@ func (e Expr) per(o Expr, minDivisor float64) Expr {
 	if e.err != nil || o.err != nil || slices.Equal(e.labels, o.labels) {
 		return binary(e, "/", o, precMul)
 	}
-	return e.match("/ on ("+strings.Join(o.labels, ", ")+") group_left ()", o, precMul, o.labels)
+	return e.match("/"+e.on(o.labels, o)+" group_left ()", o, precMul, o.labels)
 }
 
 // Where filters the series by comparing their values with v, using an operator such as ">" or "<=".
@@ -271,7 +295,7 @@ func (e Expr) OrIgnoring(l metric.Label, o Expr) Expr {
 // OrOn is like [Expr.Or], but matches series only on the given labels.
 func (e Expr) OrOn(o Expr, on ...metric.Label) Expr {
 	names := labelNames(on)
-	return e.match("or on ("+strings.Join(names, ", ")+")", o, precOr, names)
+	return e.match("or"+e.on(names, o), o, precOr, names)
 }
 
 // Union joins one or more expressions with [Expr.Or].
@@ -304,7 +328,7 @@ func (e Expr) filter(op string, o Expr, on []metric.Label) Expr {
 		return binary(e, op, o, precAnd)
 	}
 	names := labelNames(on)
-	return e.match(op+" on ("+strings.Join(names, ", ")+")", o, precAnd, names)
+	return e.match(op+e.on(names, o), o, precAnd, names)
 }
 
 // match combines two expressions whose labels may differ. It returns an invalid expression if
@@ -331,6 +355,7 @@ func binary(a Expr, op string, b Expr, prec precedence) Expr {
 	e := join(a, op, b, prec)
 	if a.scalar {
 		e.labels = b.labels
+		e.extra = b.extra
 		e.scalar = b.scalar
 	}
 	return e
@@ -351,7 +376,11 @@ func join(a Expr, op string, b Expr, prec precedence) Expr {
 			defs = append(defs, d)
 		}
 	}
-	return Expr{text: left + space + op + " " + right, prec: prec, labels: a.labels, defs: defs}
+	e := Expr{text: left + space + op + " " + right, prec: prec, labels: a.labels, extra: a.extra, defs: defs}
+	if prec == precOr {
+		e.extra = slices.Concat(a.extra, b.labels, b.extra)
+	}
+	return e
 }
 
 // operand returns the text of e, in parentheses if the outer operator's precedence requires them.

@@ -25,7 +25,7 @@ func Indent(query string) string {
 		case parser.LEFT_PAREN:
 			open = append(open, "")
 		case parser.RIGHT_PAREN:
-			open[last-1] += parenthesize(open[last])
+			open[last-1] += parenthesize(open[last], open[last-1])
 			open = open[:last]
 		default:
 			open[last] += token.Val
@@ -34,9 +34,11 @@ func Indent(query string) string {
 	return open[0]
 }
 
-func parenthesize(text string) string {
-	const maxLength = 155
-	if !strings.Contains(text, "\n") && len(text) <= maxLength {
+// parenthesize puts parentheses around a text that follows another.
+func parenthesize(text, before string) string {
+	const maxLength, maxLineLength = 155, 170
+	line := before[strings.LastIndex(before, "\n")+1:] + text
+	if !strings.Contains(text, "\n") && len(text) <= maxLength && len(line) <= maxLineLength {
 		return "(" + text + ")"
 	}
 	return "(\n  " + strings.ReplaceAll(text, "\n", "\n  ") + "\n)"

@@ -7,15 +7,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// AndIgnoring keeps the series of e that have a match in o, and matches series like [Expr.DivIgnoring].
-func (e Expr) AndIgnoring(l metric.Label, o Expr) Expr {
-	return e.match("and ignoring ("+l.Name+")", o, precAnd, o.labels)
+// AndIgnoring keeps the series of e that have a match in o, apart from the given labels.
+func (e Expr) AndIgnoring(o Expr, ignored ...metric.Label) Expr {
+	return e.match("and ignoring ("+strings.Join(labelNames(ignored), ", ")+")", o, precAnd, nil)
 }
 
 // CompareOn is like [Expr.Compare], but compares each series of o with all series of e that agree with it in the given labels.
 func (e Expr) CompareOn(op string, o Expr, on ...metric.Label) Expr {
 	names := labelNames(on)
-	return e.match(op+" on ("+strings.Join(names, ", ")+") group_left ()", o, precCompare, names)
+	return e.match(op+e.on(names, o)+" group_left ()", o, precCompare, names)
 }
 
 // DivIgnoring returns e / o, where e has the label l and o does not. Each series of o divides all
@@ -27,7 +27,7 @@ func (e Expr) DivIgnoring(l metric.Label, o Expr) Expr {
 // MulCopying returns e * o for the series that match on the given labels. The result takes the copied labels from o.
 func (e Expr) MulCopying(copied []metric.Label, o Expr, on ...metric.Label) Expr {
 	names := labelNames(on)
-	e = e.match("* on ("+strings.Join(names, ", ")+") group_left ("+strings.Join(labelNames(copied), ", ")+")", o, precMul, names)
+	e = e.match("*"+e.on(names, o)+" group_left ("+strings.Join(labelNames(copied), ", ")+")", o, precMul, names)
 	e.labels = slices.Concat(e.labels, labelNames(copied))
 	slices.Sort(e.labels)
 	e.labels = slices.Compact(e.labels)

@@ -33,7 +33,7 @@ func TestExpressionsRenderAsPromQL(t *testing.T) {
 		{`increase(bot_csat_score_sum[1d] offset 7d)`, r.Of(collectors.CSATScore).Sum().Ago(For(168 * time.Hour)).Increase(day)},
 		{`histogram_quantile(0.95, sum by (le) (increase(bot_response_seconds_bucket[5m])))`,
 			r.Of(collectors.ResponseTime).Buckets().Increase(For(5 * time.Minute)).Sum(LE).Quantile(0.95)},
-		{`sum(max without (instance, pod) (increase(bot_chats_started_total[1d])))`, merged.Of(collectors.ChatsStarted).Increase(day).Sum()},
+		{`sum(max without (instance, pod) (increase(bot_chats_started_total[5m])))`, merged.Of(collectors.ChatsStarted).Increase("5m").Sum()},
 		{`sum(increase(bot_chats_started_total[1d] anchored))`, anchored.Of(collectors.ChatsStarted).Increase(day).Sum()},
 		{`sum(bot_chats_open) / (sum(bot_chats_open) > 0)`, open.Per(open)},
 		{`sum by (channel) (bot_chats_open) / on () group_left () (sum(bot_chats_open) > 0)`, r.Of(collectors.ChatsOpen).Now().Sum(metric.Channel).Per(open)},

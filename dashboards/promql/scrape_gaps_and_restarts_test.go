@@ -60,6 +60,68 @@ func TestDailyTotalSurvivesScrapeGapsAndRestarts(t *testing.T) {
 	}
 }
 
+// The stream has 2,880 chats in 24 hours, and every set of targets must give that total.
+func TestDailyTotalCountsReplicasAndMovesOnce(t *testing.T) {
+	const always, untilNoon, afterNoon = "9000+2x2880", "9000+2x2160 stale", "_x2162 13324+2x718"
+	const exact, moved = 1, 20 // a move can lose half a part of the window
+	for name, c := range map[string]struct {
+		series []string
+		lost   int
+	}{
+		"down for two hours":        {[]string{"0+2x2000 stale _x119 4242+2x760"}, exact},
+		"new instance":              {[]string{`instance="a": ` + untilNoon, `instance="b": ` + afterNoon}, moved},
+		"new pod":                   {[]string{`pod="a": ` + untilNoon, `pod="b": ` + afterNoon}, moved},
+		"new pod without a volume":  {[]string{`pod="a": ` + untilNoon, `pod="b": _x2162 0+2x718`}, moved},
+		"new pod, with an overlap":  {[]string{`pod="a": 9000+2x2300 stale`, `pod="b": ` + afterNoon}, moved},
+		"replicas":                  {[]string{`instance="a": ` + always, `instance="b": ` + always}, exact},
+		"one replica is down":       {[]string{`instance="a": ` + always, `instance="b": ` + untilNoon}, exact},
+		"one replica restarts":      {[]string{`instance="a": ` + always, `instance="b": 9000+2x2000 stale _x119 13242+2x760`}, exact},
+		"replica without a backup":  {[]string{`instance="a": ` + always, `instance="b": _x1800 0+2x1080`}, exact},
+		"its original restarts":     {[]string{`instance="a": 9000+2x2000 stale _x9 13022+2x870`, `instance="b": _x1800 0+2x1080`}, exact},
+		"its original stays down":   {[]string{`instance="a": ` + untilNoon, `instance="b": _x1800 0+2x1080`}, moved},
+		"its original moves":        {[]string{`pod="a": ` + untilNoon, `pod="c": ` + afterNoon, `pod="b": _x1800 0+2x1080`}, moved},
+		"both replicas get new IPs": {[]string{`pod="a": ` + untilNoon, `pod="b": ` + untilNoon, `pod="c": ` + afterNoon, `pod="d": ` + afterNoon}, moved},
+	} {
+		t.Run(name, func(t *testing.T) {
+			forAlerts := withReplicas
+			forAlerts.SamplesParts = true
+			for i, scope := range []Scope{withReplicas, forAlerts} { // An alert can lose twice as much.
+				text, err := scope.Of(collectors.ChatsStarted).Increase(For(24 * time.Hour)).Sum().PromQL()
+				require.NoError(t, err)
+				requireResultBetween(t, text, collectors.ChatsStarted, c.series, 2880-(i+1)*c.lost, 2881)
+			}
+		})
+	}
+}
+
+var withReplicas = Scope{Replicas: []string{"instance", "pod"}}
+
+func TestSmallCountOfOneTargetIsNotEstimatedFromParts(t *testing.T) {
+	text, err := withReplicas.Of(collectors.ChatsStarted).Increase(For(24 * time.Hour)).Sum().Func("round").PromQL()
+	require.NoError(t, err)
+	requireResultBetween(t, text, collectors.ChatsStarted, []string{"_x2162 0+2x10 20x707"}, 20, 20)
+}
+
+// The original knows the users who return, and counts one new user a minute.
+func TestNewUsersComeFromTheReplicaThatKnowsTheEarlierUsers(t *testing.T) {
+	const original = `instance="a": 500+1x2880`
+	for name, other := range map[string]string{
+		"started earlier without a backup":    "_x1000 0+3x1880",
+		"started in the day without a backup": "_x1800 0+3x1080",
+		"started in the day from a backup":    "_x1800 2300+1x1080",
+		"stopped in the day":                  "0+3x2000 stale",
+	} {
+		t.Run(name, func(t *testing.T) {
+			text, err := withReplicas.KPI(collectors.FirstTimeUsers, For(24*time.Hour), "").PromQL()
+			require.NoError(t, err)
+			requireResultBetween(t, text, collectors.UsersNew, []string{original, `instance="b": ` + other}, 1439, 1450)
+		})
+	}
+	text, err := withReplicas.KPI(collectors.NewUsers, For(24*time.Hour), "").PromQL()
+	require.NoError(t, err)
+	requireResultBetween(t, text, collectors.UsersCohort, []string{`cohort="new",pod="a": 5x2880`, `cohort="new",pod="b": 200x2880`}, 5, 5)
+}
+
 // The exporter has 20 unique users, which reports must find even if it was not scraped at the end
 // of the period.
 func TestUniqueUsersSurviveDowntimeAtEndOfPeriod(t *testing.T) {

@@ -25,8 +25,12 @@ var (
 	Pod       = metric.Label{Name: "pod"}
 )
 
-// DefaultInstallation lists the target labels that identify an installation, unless the user has chosen others.
-var DefaultInstallation = []metric.Label{{Name: "cluster"}, {Name: "namespace"}, Job}
+// OtherTargetLabels stands for the target labels whose names we do not know, such as env or region. An aggregation by it is
+// written with "without", and a match on it with "ignoring".
+var OtherTargetLabels = metric.Label{Name: "other target labels"}
+
+// Location lists the target labels that the alerts of every release have kept.
+var Location = []metric.Label{{Name: "cluster"}, {Name: "namespace"}, Job}
 
 // Scope holds the matchers and options that apply to all queries built from it.
 type Scope struct {
@@ -48,8 +52,13 @@ type Scope struct {
 	// find unique users even if an exporter was down at the end of the period. They also count
 	// ratings from releases that lacked the current rating gauges.
 	Historical bool
+	// SamplesParts makes a count read about a third of the samples, but a change of address then loses a whole part of the
+	// window instead of half a part. It suits alerts, which run every minute. See [Selector.over].
+	SamplesParts bool
 
-	copies Copies // see [Scope.Merging]
+	copies      Copies // see [Scope.Merging]
+	isDashboard bool
+	sumsTargets bool // see [Scope.Summed]
 }
 
 // Dashboard returns the scope for panels. It applies the given matchers, followed by the
@@ -59,6 +68,7 @@ func Dashboard(matchers ...string) Scope {
 		Target:      append(slices.Clone(matchers), Selected(Job)),
 		BotChannel:  []string{Selected(metric.Bot), Selected(metric.Channel)},
 		HideUnknown: true,
+		isDashboard: true,
 	}
 }
 
@@ -122,6 +132,9 @@ const (
 	RangeSeconds = "$__range_s" // the length of the selected time range, as a number
 )
 
+// isSampled reports whether the window is a subquery.
+func (w Window) isSampled() bool { return strings.Contains(string(w), ":") }
+
 // For formats a duration with the largest unit that divides it, such as 5m, 1h or 7d. It truncates
 // to milliseconds.
 func For(d time.Duration) Window {
@@ -142,8 +155,11 @@ type Selector struct {
 	def      *metric.Def
 	suffix   string
 	matchers []string // in addition to the scope's matchers
+	lacking  []string // labels of the metric that the selected series do not have
 	offset   string
 	err      error
+
+	countsNewUsers bool // see [collectors.Series.CountsNewUsers]
 }
 
 // Of selects a metric.
@@ -176,6 +192,12 @@ func (s Selector) matchValues(l metric.Label, op string, values []string) Select
 		return s.match(l, strings.Replace(op, "!", "!=", 1), values[0])
 	}
 	return s.match(l, op+"~", strings.Join(quoted, "|"))
+}
+
+// Lacking declares that the selected series do not have the given labels, so that aggregations need not name them.
+func (s Selector) Lacking(list ...metric.Label) Selector {
+	s.lacking = labelNames(list)
+	return s
 }
 
 // Like keeps series whose label matches a regular expression.
@@ -246,13 +268,11 @@ func (s Selector) AtStart(ago Window) Selector {
 }
 
 // Now returns the current values, with replicas merged.
-func (s Selector) Now() Expr { return s.mergeReplicas(s.series() + s.offset) }
+func (s Selector) Now() Expr { return s.mergeValues(s.Each()) }
 
 // LastOverTime returns the last value of each series within a window, so it includes exporters that have
 // since stopped.
-func (s Selector) LastOverTime(w Window) Expr {
-	return s.mergeReplicas("last_over_time(" + s.series() + "[" + string(w) + "]" + s.modifier(w) + ")")
-}
+func (s Selector) LastOverTime(w Window) Expr { return s.mergeValues(s.EachOver("last_over_time", w)) }
 
 // LastAcrossInstances returns a gauge's most recent sum from the last six hours, so it has a result
 // even if the exporter is down at the evaluation time. It sums over instances at each minute and
@@ -266,47 +286,6 @@ func (s Selector) LastAcrossInstances(by ...metric.Label) Expr {
 		e = e.Without("sum", Instance, Pod)
 	}
 	return e.wrap("last_over_time(", "[6h:1m]"+offset+")").Sum(by...)
-}
-
-// Increase returns a counter's increase over a window.
-func (s Selector) Increase(w Window) Expr {
-	if s.def.Type == metric.TypeGauge {
-		s = s.fail("cannot use Increase on a gauge; use Delta")
-	}
-	return s.over("increase", w)
-}
-
-// Delta returns a gauge's change over a window.
-func (s Selector) Delta(w Window) Expr { return s.over("delta", w) }
-
-func (s Selector) over(function string, w Window) Expr {
-	if len(s.scope.copies.Cuts) > 0 {
-		return s.mergeReplicas(s.overParts(function).text)
-	}
-	anchored := ""
-	if s.scope.Anchored && !strings.Contains(string(w), ":") {
-		anchored = " anchored"
-	}
-	return s.mergeReplicas(function + "(" + s.series() + "[" + string(w) + "]" + anchored + s.modifier(w) + ")")
-}
-
-// mergeReplicas counts replicas once by taking their maximum, which is the value of the most
-// advanced replica.
-func (s Selector) mergeReplicas(text string) Expr {
-	e := s.toExpr(text)
-	if e.err != nil || len(s.scope.Replicas) == 0 {
-		return e
-	}
-	e = s.scope.copies.withStream(e)
-	e = e.wrap("max without ("+strings.Join(s.scope.Replicas, ", ")+") (", ")")
-	// Remove the replica labels from the list of result labels that later operations are checked
-	// against. If a user wrongly listed a label such as job or bot as a replica label, keep it in
-	// the list. Otherwise building a query that groups by that label would fail.
-	grouped := append(s.def.LabelNames(), Job.Name, LE.Name)
-	e.labels = slices.DeleteFunc(e.labels, func(l string) bool {
-		return slices.Contains(s.scope.Replicas, l) && !slices.Contains(grouped, l)
-	})
-	return e
 }
 
 // Each returns the current value for every process, without merging replicas.
@@ -324,13 +303,19 @@ func (s Selector) toExpr(text string) Expr {
 	if s.def.Type == metric.TypeHistogram && s.suffix == "" {
 		return fail("%s: cannot query a histogram directly; use Sum, Count or Buckets", s.def.Name)
 	}
+	return Expr{text: text, prec: precAtom, labels: s.labelNames(), defs: []*metric.Def{s.def}}
+}
+
+// labelNames returns the sorted labels of the selected series.
+func (s Selector) labelNames() []string {
 	names := append(s.def.LabelNames(), Job.Name, Instance.Name, Partition.Name)
-	names = append(names, labelNames(s.scope.Installation)...)
+	names = slices.Concat(names, s.scope.Replicas, labelNames(s.scope.Installation))
 	if s.suffix == "_bucket" {
 		names = append(names, LE.Name)
 	}
+	names = slices.DeleteFunc(names, func(l string) bool { return slices.Contains(s.lacking, l) })
 	slices.Sort(names)
-	return Expr{text: text, prec: precAtom, labels: slices.Compact(names), defs: []*metric.Def{s.def}}
+	return slices.Compact(names)
 }
 
 // series returns the selector's text without a window or an offset.

@@ -49,7 +49,7 @@ func budgetAlerts() []alertSpec {
 					"so the cost is underestimated.",
 				Description: "In the last 7 days, {{ $value | humanizePercentage }} of the LLM calls for SUBJECT had no price. These " +
 					"calls are not counted toward the monthly budget of AMOUNT, so the budget may run out without an alert.",
-				Cause: queryTemplate(s.scope.Count(collectors.All(collectors.LLMUnpricedCalls), week.window(), "", collectors.Model).Top(1),
+				Cause: queryTemplate(s.scope.Summed().Count(collectors.All(collectors.LLMUnpricedCalls), week.window(), "", collectors.Model).Top(1),
 					labelSentence(collectors.Model, "The model with the most unpriced calls is %s.")),
 				Meaning:   atRisk,
 				Threshold: "more than 20% of the LLM calls in the last 7d have no price",
@@ -130,14 +130,17 @@ func (s spending) ifPredictable(forecast promql.Expr) promql.Expr {
 
 // unpriced returns the share of calls in the last 7 days that have no price.
 func (s spending) unpriced(by ...metric.Label) promql.Expr {
-	count := func(d *metric.Def) promql.Expr { return s.scope.Count(collectors.All(d), week.window(), "", by...) }
+	count := func(d *metric.Def) promql.Expr {
+		return s.scope.Summed().Count(collectors.All(d), week.window(), "", by...)
+	}
 	return count(collectors.LLMUnpricedCalls).Per(count(collectors.LLMCalls))
 }
 
 // withInstallation adds labels such as namespace for routing, if all calls have the same values for them. A budget
 // covers all installations together, so its alerts cannot be grouped by these labels.
 func (s spending) withInstallation(e promql.Expr) promql.Expr {
-	labels := s.cfg.labelsBesideJob()
+	location := s.cfg.location()
+	labels := location[:len(location)-1]
 	if len(labels) == 0 {
 		return e
 	}

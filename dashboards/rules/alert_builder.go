@@ -26,7 +26,9 @@ type builder struct {
 func newBuilder(cfg Config) *builder {
 	resolved := cfg.mapAlerts(Alerts.propagateDisabled)
 	resolved.markStandalone()
-	return &builder{cfg: resolved, scope: cfg.scope(), limits: map[string]Limit{}}
+	scope := cfg.scope()
+	scope.SamplesParts = true
+	return &builder{cfg: resolved, scope: scope, limits: map[string]Limit{}}
 }
 
 // AlertRules returns the rules of the enabled alerts. Unlike [Rules], it does not validate cfg.

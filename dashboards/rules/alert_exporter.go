@@ -26,17 +26,26 @@ func (sel selection) last(d *metric.Def) promql.Expr {
 	return sel.scope.Of(d).EachOver("last_over_time", scrapeGapTolerance.window())
 }
 
-// disappearedJobs returns a query for Prometheus jobs whose processes have all gone. A job counts
+// disappeared returns a query for the installations whose processes have all gone. An installation counts
 // as gone if it was scraped earlier, but in at most three of the last ten minutes.
 //
 // Counting minutes keeps the alert firing while a process is in a crash loop. A healthy process is
 // scraped for more than three minutes before the alert's pending period ends. This holds both for a
 // new process and after a Prometheus restart, when scraping takes up to five minutes to resume.
-func (sel selection) disappearedJobs(process promql.Selector, s Recent) promql.Expr {
-	presentMinutes := process.Each().Aggregate("group", sel.perInstallation()...).
-		Over("count_over_time", promql.For(10*time.Minute), promql.For(time.Minute))
-	before := process.Ago(promql.For(10*time.Minute)).EachOver("last_over_time", s.Lookback.window())
-	return before.Aggregate("group", sel.perInstallation()...).Unless(presentMinutes.Where(">", 3))
+//
+// Labels such as node or the chart's version change in a restart. An installation has therefore only been
+// relabeled if its job has as many installations as it has ever had for ten minutes.
+func (sel selection) disappeared(process promql.Selector, s Recent) promql.Expr {
+	const lately = 10 * minute
+	installations := func(e promql.Expr) promql.Expr { return e.Aggregate("group", sel.perInstallation()...) }
+	present := installations(process.Each()).Over("count_over_time", lately.window(), minute.window()).Where(">", 3)
+	before := installations(process.Ago(lately.window()).EachOver("last_over_time", s.Lookback.window()))
+
+	location := sel.cfg.location()
+	lasting := installations(process.Each().And(process.Ago(lately.window()).Each()))
+	most := lasting.Aggregate("count", location...).Over("max_over_time", s.Lookback.window(), (5 * minute).window())
+	relabeled := present.Aggregate("count", location...).Compare(">=", most)
+	return before.Unless(present).Unless(relabeled, location...)
 }
 
 // exporterAlerts returns the alerts on the exporter itself.
@@ -46,7 +55,7 @@ func exporterAlerts() []alertSpec {
 			Common: Common{Severity: critical, For: 5 * minute}, Lookback: day,
 		}, func(sel selection, s Recent) promql.Expr {
 			ready := sel.scope.Of(self.Ready)
-			return sel.disappearedJobs(ready, s).Or(ready.EachOver("last_over_time", s.Lookback.window()).Aggregate("absent"))
+			return sel.disappeared(ready, s).Or(ready.EachOver("last_over_time", s.Lookback.window()).Aggregate("absent"))
 		}, Alert{
 			OnError:   true,             // only this alert fires if Grafana cannot reach Prometheus
 			Dashboard: []metric.Label{}, // link without a job filter, because absent() returns no job label
@@ -118,11 +127,10 @@ func exporterAlerts() []alertSpec {
 			Threshold: "more than {above} events arrived in the wrong partition in the last {window}",
 		}),
 		singleRule("BotCountedTwice", Common{Severity: warning, For: 5 * minute}, countedTwice, Alert{
-			Summary: "Job {{ $labels.job }}: dashboards and alerts are adding up {{ $value }} replicas, so KPIs are too high.",
+			Summary: "Job {{ $labels.job }}: the dashboards are adding up {{ $value }} replicas, so KPIs are too high.",
 			Description: "Several targets appear to count the same stream. " +
 				"Add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.",
-			Meaning: "KPIs are too high, because several targets count the same events and the rules and dashboards add " +
-				"up their values.",
+			Meaning:   "KPIs are too high, because several targets count the same events and the dashboards add up their values.",
 			Threshold: "targets have the same first event, and differ in a label other than `instance`, `pod` and `replica_labels`",
 		}),
 		singleRule("BotCountedAnew", Recent{
@@ -196,12 +204,7 @@ func exporterAlerts() []alertSpec {
 			Meaning:   "The exporter is not writing checkpoints, which save its counters and stream position to disk.",
 			Threshold: "the exporter last saved its counters to disk more than {above} ago",
 		}),
-		singleRule("BotReplicasDiverged", Common{Severity: warning, For: 5 * minute}, replicasDiverged, Alert{
-			Summary:     "Job {{ $labels.job }}: replicas counted differently, so their KPIs may disagree.",
-			Description: "They differ at stream message {{ $value }}. If they read different streams, give them different jobs.",
-			Meaning:     "Two replicas got different results from the same messages, or do not read the same messages.",
-			Threshold:   "replicas have different states, or stay at different positions",
-		}),
+		alert("BotReplicasDiverged", Common{Severity: warning, For: 5 * minute}, replicasDiverged),
 		singleRule("BotConfigReloadFailed", Common{Severity: warning, For: 5 * minute},
 			func(sel selection, s Common) promql.Expr { return sel.last(self.ConfigReloaded).Where("==", 0) }, Alert{
 				Summary: "Exporter " + instanceText + " failed to reload its configuration file: the next restart may fail.",
@@ -262,6 +265,8 @@ func exporterAlerts() []alertSpec {
 // receiverDown adds the rules of BotReceiverDown. The first rule fires if events are being rejected,
 // and the second rule warns before the embedded NATS server rejects them.
 func receiverDown(sel selection, s Recent) {
+	// Receivers come and go with their load, and need no replica_labels, because no KPI adds them up.
+	sel.scope.Replicas = append(slices.Clone(sel.scope.Replicas), "node")
 	received := sel.scope.Of(self.ReceivedEvents)
 	// Receivers that run inside an exporter are excluded, because BotExporterDown covers them.
 	exporter := sel.scope.Of(self.Ready).EachOver("last_over_time", s.Lookback.window()).Aggregate("group", sel.perInstallation()...)
@@ -270,7 +275,7 @@ func receiverDown(sel selection, s Recent) {
 		return counter.Increase(scrapeGapTolerance.window()).Sum(sel.perInstallation()...).Where(">", 0)
 	}
 	sel.addAlert(Alert{
-		Expr: sel.disappearedJobs(received, s).Unless(exporter).
+		Expr: sel.disappeared(received, s).Unless(exporter).
 			Or(grows(refused).Unless(grows(received))),
 		Dashboard: []metric.Label{}, // link without a job filter, because the dashboard lists only exporter jobs
 		Summary: "The receiver of job {{ $labels.job }} is not accepting events: events that bots send over HTTP are " +
@@ -285,27 +290,51 @@ func receiverDown(sel selection, s Recent) {
 	s.Common = lowered(s.Common)
 	sel.addAlert(Alert{
 		Suffix: "storage", Settings: s, Labels: map[string]string{"state": "low_storage"},
-		Expr: sel.last(self.StorageRatio).Where(">", self.StorageWarningRatio),
-		Summary: "Exporter " + instanceText + ": the embedded NATS server has used {{ $value | humanizePercentage }} of its " +
-			"storage, and refuses new events when it is full.",
-		Description: "The exporter could not make room by dropping its oldest counted events. Free or add disk space.",
-		Meaning:     "The embedded NATS server is running out of storage, and refuses new events when it is full.",
-		Threshold:   "the embedded NATS server has used more than " + formatPercent(self.StorageWarningRatio) + " of its storage",
+		Expr:    sel.last(self.StorageRatio).Where(">", self.StorageWarningRatio),
+		Summary: "Exporter " + instanceText + ": the embedded NATS server is running out of storage.",
+		Description: "The exporter could not make room, or had to drop events that earlier backups need. The server refuses new events " +
+			"when it is full. Free or add disk space, and take a new backup.",
+		Meaning: "The embedded NATS server is running out of storage, and refuses new events when it is full.",
+		Threshold: "the embedded NATS server has used more than " + formatPercent(self.StorageWarningRatio) + " of its storage, " +
+			"or has dropped recent events in the last day",
 	})
 }
 
-// countedTwice returns the number of targets that count the same stream and that the rules add up.
+// countedTwice returns the number of targets that count the same stream and that the dashboards add up.
 func countedTwice(sel selection, _ Common) promql.Expr {
-	perStream := sel.perInstallation(promql.Partition)
-	if slices.Contains(sel.scope.Replicas, promql.Partition.Name) {
-		perStream = sel.perInstallation()
+	perStream := sel.cfg.location()
+	if !slices.Contains(sel.scope.Replicas, promql.Partition.Name) {
+		perStream = append(perStream, promql.Partition)
 	}
 	firstEvents := sel.scope.Of(self.FirstEvent).LastOverTime(scrapeGapTolerance.window()).Where(">", 0)
 	return firstEvents.MostEqual(perStream...).Where(">", 1)
 }
 
-// replicasDiverged returns the stream position at which replicas disagree.
-func replicasDiverged(sel selection, _ Common) promql.Expr {
+// replicasDiverged adds the rules of BotReplicasDiverged.
+func replicasDiverged(sel selection, _ Common) {
+	sel.addAlert(Alert{
+		Expr:        divergence(sel),
+		Summary:     "Job {{ $labels.job }}: replicas counted differently, so their KPIs may disagree.",
+		Description: "The replicas differ at message {{ $value }} of the stream.",
+		Meaning:     "Two replicas got different results from the same messages, or do not read the same messages.",
+		Threshold:   "replicas have different states, or stay at different positions",
+	})
+
+	firstEvents := sel.scope.Of(self.FirstEvent).Each().Where(">", 0)
+	perStream := sel.perInstallation(promql.Partition)
+	sel.addAlert(Alert{
+		Suffix: "streams", Labels: map[string]string{"state": "different_streams"},
+		Expr:    firstEvents.Max(perStream...).Compare(">", firstEvents.Min(perStream...)),
+		Summary: "Job {{ $labels.job }}: exporters with the same labels read different streams, or one of them started without a backup.",
+		Description: "They count as replicas, so only one of them is in the KPIs. If they read different streams, give them " +
+			"different target labels. Otherwise, copy the state of the older replica.",
+		Meaning:   "Exporters that count as replicas did not start with the same event.",
+		Threshold: "targets that differ only in `instance`, `pod` and `replica_labels` have different first events",
+	})
+}
+
+// divergence returns the stream position at which replicas disagree.
+func divergence(sel selection) promql.Expr {
 	// Replicas reach a position at different times, so each exporter exposes its last 16 hashes. The label basis identifies
 	// the stream, so replicas in other namespaces and clusters are comparable.
 	slot := append([]metric.Label{promql.Job}, self.Digest.Labels...)
@@ -316,10 +345,11 @@ func replicasDiverged(sel selection, _ Common) promql.Expr {
 	diverged := sequences.And(differ.And(same), slot...).Min(sel.perInstallation(self.Digest.Label("basis"))...)
 
 	// Exporters of different streams can look like replicas. No other alert would notice if one of them failed.
+	perStream := sel.perInstallation(promql.Partition)
 	position := sel.scope.Of(self.AppliedSequence)
 	ready := sel.scope.Of(self.Ready).Each().Where("==", 1)
-	passed := position.EachOver("min_over_time", promql.For(10*time.Minute)).And(ready).Without("max", promql.Instance, promql.Pod)
-	behind := position.Each().And(ready).Without("min", promql.Instance, promql.Pod).Compare("<", passed)
+	passed := position.EachOver("min_over_time", promql.For(10*time.Minute)).And(ready).Max(perStream...)
+	behind := position.Each().And(ready).Min(perStream...).Compare("<", passed)
 	return diverged.Or(behind.Min(sel.perInstallation()...))
 }
 

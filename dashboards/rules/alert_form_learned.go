@@ -36,14 +36,27 @@ func (i incidentAlert) matchers() []string {
 
 func (i incidentAlert) series(scope promql.Scope, d *metric.Def) promql.Selector {
 	scope.BotChannel = slices.Concat(scope.BotChannel, i.matchers())
-	return scope.Of(d)
+	return scope.Of(d).Lacking(otherItems(i.baseline)...)
+}
+
+// ofBaseline selects a baseline's series of a gauge.
+func ofBaseline(scope promql.Scope, d *metric.Def, b *collectors.Baseline) promql.Selector {
+	return scope.Of(d).Is(collectors.BaselineKPI, b.Name).Lacking(otherItems(b)...)
+}
+
+// otherItems returns the labels that only the series of other baselines have.
+func otherItems(b *collectors.Baseline) []metric.Label {
+	items := []metric.Label{collectors.Tool, collectors.Evaluator, collectors.Segment, segmentOutcome}
+	return slices.DeleteFunc(items, func(item metric.Label) bool {
+		return slices.ContainsFunc(b.Per, func(l metric.Label) bool { return l.Name == item.Name })
+	})
 }
 
 func (i incidentAlert) canWorsen() bool { return i.test != baseline.Collapse }
 
 // worsenings returns the deviations of the worsenings, which have no direction.
 func (i incidentAlert) worsenings(scope promql.Scope) promql.Expr {
-	return scope.Of(collectors.IncidentWorsening).Is(collectors.BaselineKPI, i.baseline.Name).Each()
+	return ofBaseline(scope, collectors.IncidentWorsening, i.baseline).Each()
 }
 
 // rule completes a with the rule's query and texts.

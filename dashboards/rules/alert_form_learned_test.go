@@ -64,7 +64,7 @@ func hoursAfterOnset(at time.Time) float64 { return at.Sub(afterEpoch(onset)).Ho
 
 func TestLearnedRuleIsOneComparison(t *testing.T) {
 	const gauges = `(bot_incident_worsening_deviation\{[^{}]+\}\sor )?bot_baseline_deviation\{[^{}]+\}`
-	const current = `max by \([a-z, ]+\) \(` + gauges + `\)`
+	const current = `max without \([a-z, ]+\) \(` + gauges + `\)`
 	const comparison = `^\(` + current + `\sor last_over_time\(` + current + `\[6h:1m\]\)\) >= 1$`
 	rules := slices.DeleteFunc(AlertRules(Defaults()), func(a *Alert) bool {
 		return a.Labels[alertBaseline.Name] != learned

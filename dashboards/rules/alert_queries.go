@@ -19,6 +19,12 @@ func (b *builder) perBot(more ...metric.Label) []metric.Label {
 	return append(b.perInstallation(metric.Bot, metric.Channel), more...)
 }
 
+// perLocation is like perBot, but has only the target labels of [promql.Location]. It is for matching the series ALERTS, to which
+// vmalert and Thanos Ruler add their external labels, and for templates.
+func (b *builder) perLocation(more ...metric.Label) []metric.Label {
+	return slices.Concat(b.cfg.location(), []metric.Label{metric.Bot, metric.Channel}, more)
+}
+
 // groupLabels returns the labels that a count is grouped by. These are the target labels, then bot and channel if
 // the metric has them, and then the given extra labels.
 func groupLabels(target []metric.Label, c collectors.Count, per []metric.Label) []metric.Label {
@@ -98,9 +104,9 @@ var (
 	}}
 )
 
-// firing selects the firing alerts with one of the names. They have only the target labels of their installation.
+// firing selects the firing alerts with one of the names. Match them on [builder.perLocation].
 func (sel selection) firing(names ...string) promql.Selector {
-	scope := promql.Scope{BotChannel: sel.scope.BotChannel, Installation: sel.scope.Installation}
+	scope := promql.Scope{BotChannel: sel.scope.BotChannel, Installation: sel.cfg.location()}
 	return scope.Of(alertSeries).Is(alertName, names...).Is(alertState, "firing")
 }
 
@@ -115,6 +121,10 @@ func (sel selection) wasFiring(alerts promql.Selector) promql.Expr {
 	external := alerts.Each().Unless(sel.scope.Of(self.Ready).Each(), cluster)
 	return e.Or(external.Without("max", cluster))
 }
+
+var cluster = metric.Label{Name: "cluster"}
+
+func isCluster(l metric.Label) bool { return l.Name == cluster.Name }
 
 // ReadsOwnState reports whether the alert has a lower threshold while it fires, which a backtest cannot reproduce.
 func (a *Alert) ReadsOwnState() bool {

@@ -18,8 +18,10 @@ func (sel selection) csatLow(s Score) {
 	average := points.Div(sel.count(collectors.AverageFirstScore.Denominator, s.Window, 0).Where(">=", s.MinCount))
 
 	recovered := round(s.Below + min(hysteresisPoints, (bestRating-s.Below)/5))
-	whileFiring := promql.Number(recovered).Mul(sel.wasFiring(sel.firing(sel.spec.key)).Aggregate("group", sel.perBot()...))
-	otherwise := promql.Number(s.Below).Mul(ratings.Each().Aggregate("group", sel.perBot()...))
+	rated := ratings.Each().Aggregate("group", sel.perBot()...)
+	ratedLately := ratings.EachOver("last_over_time", w+":1h").Aggregate("group", sel.perBot()...) // outlasts an outage of the exporter
+	whileFiring := promql.Number(recovered).Mul(ratedLately).And(sel.wasFiring(sel.firing(sel.spec.key)), sel.perLocation()...)
+	otherwise := promql.Number(s.Below).Mul(rated)
 	comment := "A changed rating counts with its latest score, as in reports, unless the exporter has lost its state."
 	isTarget := s.Chosen || s.Below != collectors.CSATBaseline.Threshold.Value || s.Severity == critical
 	if !isTarget && !s.Standalone {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
@@ -25,10 +24,10 @@ func (c cause) annotation(b *builder, w Duration) string {
 	if c.text == "" {
 		return ""
 	}
-	s := printfScope(b.scope)
+	s := printfScope(b.scope).Summed()
 	now := s.Count(c.count, w.window(), "", c.label)
 	more := now.Sub(s.Count(c.count, w.window(), day.window(), c.label).Or(promql.Number(0).Mul(now))).Where(">", 0).Top(1)
-	return declareSubject(b.perBot()) + withQuery(more) + labelSentence(c.label, c.text) + "{{ end }}"
+	return declareSubject(b.perLocation()) + withQuery(more) + labelSentence(c.label, c.text) + "{{ end }}"
 }
 
 // printfScope returns a scope for a query that [withQuery] restricts to the subject of an alert.
@@ -54,18 +53,23 @@ func subjectQuery(e promql.Expr) string {
 // declareSubject returns template actions that store matchers for the alert's values of the given labels, and more matchers.
 func declareSubject(labels []metric.Label, more ...string) (text string) {
 	format, arguments := subjectMatchers(labels, more...)
-	if slices.ContainsFunc(labels, isCluster) {
-		text = declareCluster
-		arguments = strings.Replace(arguments, "$labels.cluster ", "$cluster ", 1)
-	}
-	return text + "{{ $subject := printf `" + format + "` " + arguments + " }}"
+	return "{{ $subject := printf `" + format + "` " + arguments + " }}" + addOtherLabels
 }
+
+// addOtherLabels extends the subject by the alert's other labels, such as env. Its matchers also accept the series
+// without such a label, because vmalert adds its external labels to alerts.
+const addOtherLabels = "{{ range $k, $v := $labels }}{{ if match `^[a-z]\\w*$` $k }}" +
+	"{{ $subject = reReplaceAll `[[:punct:]]` `\\$0` $v | printf `%s|` | printf `%s,%s=~%q` $subject $k }}{{ end }}{{ end }}"
 
 // subjectMatchers returns the format and the arguments with which a template's printf builds those matchers.
 func subjectMatchers(labels []metric.Label, more ...string) (format, arguments string) {
 	var matchers, values []string
 	for _, l := range labels {
-		matchers = append(matchers, l.Name+"=%q")
+		if isCluster(l) { // The empty alternative matches if the cluster is an external label.
+			matchers = append(matchers, `cluster=~"\\Q%s\\E|"`)
+		} else {
+			matchers = append(matchers, l.Name+"=%q")
+		}
 		values = append(values, "$labels."+l.Name)
 	}
 	return strings.Join(append(matchers, more...), ","), strings.Join(values, " ")
@@ -77,12 +81,3 @@ func subjectMatchers(labels []metric.Label, more ...string) (format, arguments s
 func labelSentence(l metric.Label, format string) string {
 	return `{{ with . | first | label "` + l.Name + `" }} ` + fmt.Sprintf(format, "{{ . }}") + "{{ end }}"
 }
-
-var cluster = metric.Label{Name: "cluster"}
-
-func isCluster(l metric.Label) bool { return l.Name == cluster.Name }
-
-// declareCluster stores the alert's cluster, or an empty string if no exporter has that label, because vmalert adds its
-// external labels to alerts.
-var declareCluster = "{{ $cluster := or (and $labels.cluster (printf `" + self.Ready.Name +
-	"{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}"

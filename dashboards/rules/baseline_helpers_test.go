@@ -72,6 +72,9 @@ func (h history) withBaselines(t *testing.T, step, until time.Duration) history 
 		}
 		for g, points := range s.gauges {
 			id := labels.NewBuilder(s.labels).Set("__name__", g.def.Name).Set(g.label, g.value).Labels()
+			if !slices.Contains(g.def.LabelNames(), "kpi") {
+				id = labels.NewBuilder(id).Del("kpi").Labels()
+			}
 			result.History = append(result.History, promql.Series{Metric: id, Floats: points})
 		}
 	}

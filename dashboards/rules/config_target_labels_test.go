@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
 // labeled returns the history with another target label.
@@ -23,51 +24,85 @@ func (h history) labeled(name, value string) history {
 	return h
 }
 
-func TestEveryAlertKeepsTheInstallationLabels(t *testing.T) {
-	acrossTheJob := []string{"BotPartitionMissing", "BotPartitionsMixed", "BotReplicasDiverged"}
-	for config, want := range map[string]string{
-		"{}":                                   "cluster namespace",
-		"replica_labels: [cluster]":            "namespace",
-		"installation_labels: [env, job, env]": "env",
-		"installation_labels: []":              "",
-	} {
+func TestEveryAlertKeepsTheTargetLabels(t *testing.T) {
+	for config, want := range map[string][]string{"{}": {"cluster", "namespace"}, "replica_labels: [cluster]": {"namespace"}} {
 		cfg, err := decodeConfig(config)
 		require.NoError(t, err)
 		thresholdsOnly := cfg
 		thresholdsOnly.Alerts = withoutUsualValues().Alerts
 		alerts := slices.Concat(AlertRules(cfg.withExampleBudget()), AlertRules(thresholdsOnly))
 		for _, a := range alerts {
-			got := slices.DeleteFunc([]string{"cluster", "env", "namespace"}, func(l string) bool { return !slices.Contains(a.Expr.Labels(), l) })
-			assert.Equal(t, want, strings.Join(got, " "), "%s with %s", a.uid(), config)
-			if want != "" && !slices.Contains(acrossTheJob, a.Name) {
+			assert.Subset(t, a.Expr.Labels(), want, "%s with %s", a.uid(), config)
+			if !slices.Contains(a.Expr.Labels(), "instance") {
+				assert.Equal(t, len(want) == 2, slices.Contains(a.Expr.Labels(), "cluster"), "%s with %s", a.uid(), config)
+			}
+			if a.Name != "BotCountedTwice" && a.Labels["budget"] == "" {
+				assert.Contains(t, a.Expr.Labels(), promql.OtherTargetLabels.Name, a.uid())
+			}
+			if !slices.Contains([]string{"BotPartitionMissing", "BotPartitionsMixed", "BotReplicasDiverged"}, a.Name) {
 				assert.NotContains(t, a.expr, " (job", "%s combines installations", a.uid())
 			}
 		}
 		records, _, err := Rules(cfg)
 		require.NoError(t, err)
-		assert.NotRegexp(t, `namespace|\benv\b`, fmt.Sprint(records), "released recorded series keep their labels")
+		assert.NotContains(t, fmt.Sprint(records), "namespace", "released recorded series keep their labels")
 	}
 }
 
-func TestInstallationLabelsMustBeTargetLabels(t *testing.T) {
-	for _, name := range []string{"", "bot", "partition", "severity", "window", "a, b", "__name__"} {
-		cfg := Defaults()
-		cfg.Installation = []string{"env", name}
-		assert.ErrorContains(t, cfg.validate(), "installation_labels[1]", name)
+func TestNotificationHasTheFiguresOfItsOwnInstallation(t *testing.T) {
+	small := handoverBot(t, "a", 40, 0.1, phase{6, 40, 0.5}).withExporter().labeled("site", `a.c\E"`)
+	large := handoverBot(t, "a", 400, 0.1, phase{6, 400, 0.5}).withExporter().labeled("site", `abc\E"`)
+
+	var summaries []string
+	for _, alert := range (history{slices.Concat(small.History, large.History)}).afterOnset(t, "{}", 6) {
+		summaries = append(summaries, alert.Labels.Get("site")+alert.Annotation(t, "summary", afterEpoch(onset+5*time.Hour)))
+	}
+
+	require.Len(t, summaries, 2)
+	slices.Sort(summaries)
+	assert.Contains(t, summaries[0], ": 100 of 200 chats")
+	assert.Contains(t, summaries[1], ": 1000 of 2000 chats")
+}
+
+func TestExporterDownFiresForEachInstallationUnlessItWasRelabeled(t *testing.T) {
+	const stops, runs, starts = "1x30 stale", "1x90", "_x32 1x58"
+	ready := func(labels, values string) string { return fmt.Sprintf("bot_exporter_ready{%s} %s;", labels, values) }
+	receiver := func(labels, values string) string {
+		return fmt.Sprintf("bot_exporter_receive_events_total{%s} %s;", labels, values)
+	}
+	for name, c := range map[string]struct {
+		alert, series string
+		want          []string
+	}{
+		"production stops":   {"BotExporterDown", ready(`env="prod"`, stops) + ready(`env="staging"`, runs), []string{"prod"}},
+		"one replica stops":  {"BotExporterDown", ready(`pod="a"`, stops) + ready(`pod="b"`, runs), nil},
+		"new node":           {"BotExporterDown", ready(`node="a"`, stops) + ready(`node="b"`, starts), nil},
+		"overlapping update": {"BotExporterDown", ready(`version="1"`, stops) + ready(`version="2"`, "_x27 1x63"), nil},
+		"new node beside staging": {"BotExporterDown",
+			ready(`env="prod",node="a"`, stops) + ready(`env="prod",node="b"`, starts) + ready(`env="staging"`, runs), nil},
+		"production's receiver stops": {"BotReceiverDown", receiver(`env="prod"`, stops) + receiver(`env="staging"`, runs), []string{"prod"}},
+		"receivers scale down":        {"BotReceiverDown", receiver(`node="a"`, stops) + receiver(`node="b"`, runs), nil},
+	} {
+		h := firingCase{interval: "1m", series: c.series}.history(t)
+		var got []string
+		for _, alert := range h.evaluate(t, rulesNamed(t, c.alert, "{}"), 0, 90*time.Minute, time.Minute) {
+			got = append(got, alert.Labels.Get("env"))
+		}
+		assert.Equal(t, c.want, got, name)
 	}
 }
 
 func TestBusyInstallationDoesNotHideTheIncidentOfAnother(t *testing.T) {
-	for label, config := range map[string]string{"cluster": "{}", "namespace": "{}", "env": "installation_labels: [env]"} {
+	for _, label := range []string{"cluster", "namespace", "env", "site"} {
 		broken := handoverBot(t, "a", 40, 0.1, phase{6, 40, 0.5}).withExporter().labeled(label, "one")
 		healthy := handoverBot(t, "a", 4000, 0.1).labeled(label, "another")
 
-		alerts := history{slices.Concat(broken.History, healthy.History)}.afterOnset(t, config, 6)
+		alerts := history{slices.Concat(broken.History, healthy.History)}.afterOnset(t, "{}", 6)
 
 		require.Len(t, alerts, 1, label)
 		assert.Equal(t, "one", alerts[0].Labels.Get(label))
 		assert.Contains(t, alerts[0].Annotation(t, "summary", afterEpoch(onset+5*time.Hour)), "100 of 200 chats")
-		if config == "{}" {
+		if label != "site" {
 			assert.Contains(t, strings.ToLower(alerts[0].Annotation(t, "description", alerts[0].From)), " "+label+": one.")
 		}
 	}
@@ -109,6 +144,9 @@ func TestAlertsOnTargetsFireForTheRightNamespaces(t *testing.T) {
 		"spread replicas":    {"BotReplicasDiverged", "{}", digest(a, "x", 1) + digest(b, "x", 2), []string{"a", "b"}},
 		"other basis":        {"BotReplicasDiverged", "{}", digest(a, "x", 1) + digest(b, "y", 2), nil},
 		"two streams":        {"BotReplicasDiverged", "{}", busy + reads("1", "1x40", "7+9x40"), []string{"a"}},
+		"other first event":  {"BotReplicasDiverged", "{}", exporter(a+`,pod="0"`, 5, 1) + exporter(a+`,pod="1"`, 6, 1), []string{"a"}},
+		"labeled streams":    {"BotReplicasDiverged", "{}", exporter(a+`,site="0"`, 5, 1) + exporter(a+`,site="1"`, 6, 1), nil},
+		"staging by label":   {"BotPartitionsMixed", "{}", half + exporter(a+`,env="staging"`, 6, 1), nil},
 		"later scrapes":      {"BotReplicasDiverged", "{}", busy + reads("1", "1x40", "508+9x40"), nil},
 		"catching up":        {"BotReplicasDiverged", "{}", busy + reads("1", "0x40", "7+9x40"), nil},
 		"new replica":        {"BotReplicasDiverged", "{}", busy + reads("1", "_x38 1x2", "_x38 850+9x2"), nil},

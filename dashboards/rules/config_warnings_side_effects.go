@@ -99,8 +99,8 @@ func (a Alerts) substitutesFor(cause string, specs []alertSpec) sideEffect {
 // defersToCauses reports whether the alert's rules depend on [Common.Standalone].
 func (spec alertSpec) defersToCauses(s settings) bool {
 	build := func(s settings) []*Alert {
-		b := &builder{limits: map[string]Limit{}}
-		spec.addRules(selection{builder: b, spec: spec, settings: s})
+		b := newBuilder(Defaults())
+		spec.addRules(selection{builder: b, spec: spec, settings: s, scope: b.scope})
 		return b.alerts
 	}
 	sameQuery := func(a, b *Alert) bool { return a.expr == b.expr }

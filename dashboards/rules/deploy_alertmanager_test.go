@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
@@ -115,6 +116,12 @@ func firingLabels(a *Alert) map[string]string {
 	for _, label := range a.Expr.Labels() {
 		labelSet[label] = "one"
 	}
+	if labelSet[promql.OtherTargetLabels.Name] != "" {
+		for _, label := range namedLabels {
+			labelSet[label] = "one"
+		}
+	}
+	delete(labelSet, promql.OtherTargetLabels.Name)
 	delete(labelSet, "worsened")
 	return labelSet
 }
@@ -162,7 +169,7 @@ func routingConfigs() map[string]Config {
 // and the other KPI alerts go to the bot's team. Critical alerts also go to the pager.
 func TestAlertmanagerRoutesAlerts(t *testing.T) {
 	root := shippedAlertmanagerConfig(t).Route
-	require.Equal(t, []string{"alertname", "cluster", "namespace", "job", "bot"}, root.GroupBy)
+	require.Equal(t, []string{"alertname", "cluster", "env", "environment", "namespace", "region", "job", "bot"}, root.GroupBy)
 	require.Positive(t, root.Wait)
 	require.Less(t, root.Wait, root.Interval)
 	require.Less(t, root.Interval, root.Repeat)
@@ -196,9 +203,9 @@ func TestAlertmanagerGroupsRelatedWarningsAndRepeatsThemDaily(t *testing.T) {
 				case a.Severity == critical:
 					repeat = "12h"
 				case slices.Contains(answerQualityAlerts, a.Name):
-					groupBy = []string{"cluster", "namespace", "job", "bot"}
+					groupBy = []string{"cluster", "env", "environment", "namespace", "region", "job", "bot"}
 				case slices.Contains(deskAndSurveyAlerts, a.Name) && r.Receiver == "assistant":
-					groupBy = []string{"module", "cluster", "namespace", "job", "bot"}
+					groupBy = []string{"module", "cluster", "env", "environment", "namespace", "region", "job", "bot"}
 				}
 				require.Equal(t, groupBy, r.GroupBy, "group_by of %s to %s", a.uid(), r.Receiver)
 				require.Equal(t, repeat, r.Repeat.String(), "repeat_interval of %s to %s", a.uid(), r.Receiver)
@@ -330,7 +337,7 @@ func TestAlertmanagerInhibitsRedundantAlerts(t *testing.T) {
 						if value == "one" && source[label] == "one" { // both alerts have this label
 							other := maps.Clone(target)
 							other[label] = "another"
-							ignored := wholeJob && !slices.Contains(cfg.Installation, label)
+							ignored := wholeJob && label != "job" && !slices.Contains(namedLabels, label)
 							require.Equal(t, want && ignored, config.inhibits(source, other), "%s inhibits %s", source, other)
 						}
 					}

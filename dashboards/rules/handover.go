@@ -48,6 +48,6 @@ func (i incidentAlert) unlessDeskIsOnHoliday(sel selection, e promql.Expr) promq
 	isReported := sel.firing(waitLong).EachOver("last_over_time", lately.window())
 	isFiring := sel.wasFiring(sel.firing(sel.spec.key).Is(alertModule, "handover"))
 	// The alert ends with the holidays, so that it can report a desk that does not open after a half day.
-	isKept := sel.holidays().only(hasStopped.Unless(isReported, sel.perBot()...).Or(isFiring), 0)
-	return i.unlessHoliday(sel, e).Or(e.And(isKept, sel.perBot()...))
+	isKept := hasStopped.Unless(isReported, sel.perLocation()...).Or(isFiring)
+	return i.unlessHoliday(sel, e).Or(sel.holidays().only(e.And(isKept, sel.perLocation()...), 0))
 }

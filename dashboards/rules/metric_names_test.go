@@ -52,7 +52,7 @@ func knownNames(t *testing.T) map[string][]string {
 }
 
 // targetLabels lists the labels that any series may have.
-var targetLabels = []string{"cluster", "namespace", "job", "instance", "pod", "partition", "__name__"}
+var targetLabels = []string{"cluster", "namespace", "job", "instance", "pod", "node", "partition", "__name__"}
 
 // checkNames returns an error if an expression uses an unknown metric, label or enum value. Labels
 // in grouping and matching clauses must belong to at least one of the expression's metrics.

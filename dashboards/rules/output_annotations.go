@@ -90,8 +90,6 @@ func templateLines(text string) (lines []string) {
 func startsLine(line, previous, word string) bool {
 	followsSpace := strings.HasPrefix(word, " ")
 	switch {
-	case optionalLabel.MatchString(word) && strings.HasPrefix(line, "{{- with $labels."): // the installation's labels share a line
-		return len(line) > maxTextLength/2
 	case stepStart.MatchString(word), declaration.MatchString(previous):
 		return true
 	case word == "{{ else }}", strings.HasPrefix(word, " --"): // the branch or the flag's value needs room

@@ -152,8 +152,18 @@ func (a *Alert) grafanaRule(cfg Config) grafanaRule {
 func grafanaText(text string) string {
 	text = valueCondition.ReplaceAllString(text, "{{ with .Values.B }}{{ if ge .Value$1{{ end }}")
 	text = valueAction.ReplaceAllString(text, "{{ with .Values.B }}{{ .Value$1 }}{{ end }}")
+	text = strings.Replace(text, installationText, grafanaInstallationText(), 1)
 	text = optionalLabel.ReplaceAllString(text, `{{ with index .Labels "$1" }}`)
 	return strings.ReplaceAll(text, "$labels", ".Labels")
+}
+
+// grafanaInstallationText is like [installationText], but has no variables.
+func grafanaInstallationText() (text string) {
+	for _, name := range namedLabels {
+		title := strings.ToUpper(name[:1]) + name[1:]
+		text += fmt.Sprintf(`{{ with index .Labels %q }} %s: {{ . }}.{{ end }}`, name, title)
+	}
+	return text
 }
 
 // escapeDollars keeps provisioning from treating a $ in a bot name as an environment variable.

@@ -62,13 +62,14 @@ func operatorObjects(cfg Config, groups []group) (objects []any, err error) {
 }
 
 // operatorSize returns the size of a group after the Operator has encoded it with yaml/v2, which folds long lines.
+// Our own folding makes the templates longer.
 func operatorSize(g group) (int, error) {
 	text, err := yaml.Marshal([]group{g})
 	if err != nil {
 		return 0, err
 	}
 	var plain any
-	if err := yamlv2.Unmarshal(text, &plain); err != nil {
+	if err := yamlv2.Unmarshal(foldAnnotations(text), &plain); err != nil {
 		return 0, err
 	}
 	text, err = yamlv2.Marshal(plain)

@@ -57,7 +57,7 @@ func TestManyOverridesAreSplitIntoObjectsThatTheOperatorAccepts(t *testing.T) {
 		require.LessOrEqual(t, len(spec), 524_288)
 		names = append(names, object.Metadata["name"])
 	}
-	require.Equal(t, []any{"bot-exporter", "bot-exporter-2"}, names)
+	require.Equal(t, []any{"bot-exporter", "bot-exporter-2", "bot-exporter-3"}, names)
 	require.Len(t, SizeWarnings(files), 1)
 	rules := 0
 	for path, text := range files {

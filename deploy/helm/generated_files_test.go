@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -28,13 +29,16 @@ func TestReplicasAreMerged(t *testing.T) {
 	files := contents(t, files) // TestFilesAreCurrent compares them with the generator's output
 	require.Greater(t, len(files), 15)
 	require.NotEmpty(t, files["prometheusrule.yaml"])
+	mergedIncrease := regexp.MustCompile(`(max|avg) without \(instance, pod(, node)?\) \((\s|\\n)*increase\(`)
 	for name, text := range files {
-		merged := strings.Count(text, "max without (instance, pod) (increase(")
-		merged += strings.Count(text, "avg without (instance, pod) (increase(bot_baseline_")
 		if name != filepath.FromSlash("dashboards/bot-exporter.json") {
-			require.Positive(t, merged, name)
+			require.True(t, strings.Contains(text, "max without (instance, pod) ("), name)
+		}
+		if name == "prometheusrule.yaml" { // The ratios and rankings of dashboards need no merging.
+			merged := len(mergedIncrease.FindAllString(text, -1))
 			lostSpans := strings.Count(text, "increase(bot_exporter_receive_lost_spans_total") // each receiver counts its own losses
-			require.Equal(t, strings.Count(text, "increase(")-lostSpans, merged, name)
+			rankings := strings.Count(text, "sum by (model) (increase(")
+			require.Equal(t, strings.Count(text, "increase(")-lostSpans-rankings, merged)
 		}
 		if !strings.HasSuffix(name, ".yaml") {
 			require.Zero(t, strings.Count(text, "\n"), "%s must be minified", name)

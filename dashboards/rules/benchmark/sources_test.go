@@ -47,15 +47,16 @@ var (
 	}, subjects{{kpi: collectors.FeedbackBaseline}: {1, 0}}}
 	// The outcomes are the scores from 1 to 5, with a mean of 4.2 and a variance of 1.2.
 	ratings = source{0.25, []float64{0.04, 0.06, 0.11, 0.24, 0.55}, 3, increments{
-		`bot_csat_score_sum`:        {1, 2, 3, 4, 5},
-		`bot_csat_score_count`:      {1, 1, 1, 1, 1},
-		`bot_csat_offered_total`:    {1, 1, 1, 1, 1},
-		`bot_csat_points`:           {1, 2, 3, 4, 5},
-		`bot_csat_votes{score="1"}`: {1, 0, 0, 0, 0},
-		`bot_csat_votes{score="2"}`: {0, 1, 0, 0, 0},
-		`bot_csat_votes{score="3"}`: {0, 0, 1, 0, 0},
-		`bot_csat_votes{score="4"}`: {0, 0, 0, 1, 0},
-		`bot_csat_votes{score="5"}`: {0, 0, 0, 0, 1},
+		`bot_csat_score_sum`:                      {1, 2, 3, 4, 5},
+		`bot_csat_score_count`:                    {1, 1, 1, 1, 1},
+		`bot_csat_offered_total`:                  {1, 1, 1, 1, 1},
+		`bot_csat_unoffered_total{stage="rated"}`: {0, 0, 0, 0, 0},
+		`bot_csat_points`:                         {1, 2, 3, 4, 5},
+		`bot_csat_votes{score="1"}`:               {1, 0, 0, 0, 0},
+		`bot_csat_votes{score="2"}`:               {0, 1, 0, 0, 0},
+		`bot_csat_votes{score="3"}`:               {0, 0, 1, 0, 0},
+		`bot_csat_votes{score="4"}`:               {0, 0, 0, 1, 0},
+		`bot_csat_votes{score="5"}`:               {0, 0, 0, 0, 1},
 	}, subjects{{kpi: collectors.CSATBaseline}: {1, 2, 3, 4, 5}}}
 	llmCalls = source{1, rate(0.01), 1, increments{
 		`bot_llm_calls_total{model="large",error="timeout"}`: {1, 0},

@@ -108,6 +108,13 @@ var exporterScenarios = []scenario{
 			"second sequence": gauge(`bot_exporter_state_digest_sequence{basis="x",slot="1",instance="b"}`, 65536, 131072),
 		},
 	},
+	{
+		rule: "BotReplicasDiverged streams", lasts: 8 * minute,
+		inputs: inputs{
+			"first":  gauge("bot_exporter_first_event_timestamp_seconds", 1e9, 1e9),
+			"second": gauge(`bot_exporter_first_event_timestamp_seconds{instance="b"}`, 1e9, 1.1e9),
+		},
+	},
 	{rule: "BotConfigReloadFailed", lasts: 10 * minute, inputs: inputs{"reloaded": gauge("bot_exporter_config_last_reload_successful", 1, 0)}},
 	{
 		rule: "BotBrokerClockOff", lasts: 15 * minute, step: minute,

@@ -274,8 +274,7 @@ serviceMonitor:
   # -- If a target label has the same name as a metric label, such as channel or version, keep the metric's value.
   honorLabels: true
   # -- Target relabeling rules, for example to set the job name. They run after the chart's own rule. With persistence,
-  # that rule sets `instance` to the pod name. Without persistence and with a single replica, it adds the label
-  # `pod_uid`.
+  # that rule sets `instance` to the pod name.
   relabelings: []
   # -- Metric relabeling rules, for example to drop metrics. Rules and dashboard panels that use a dropped metric have
   # no data.
@@ -306,8 +305,7 @@ podMonitor:
   # -- If a target label has the same name as a metric label, such as channel or version, keep the metric's value.
   honorLabels: true
   # -- Target relabeling rules, for example to set the job name. They run after the chart's own rule. With persistence,
-  # that rule sets `instance` to the pod name. Without persistence and with a single replica, it adds the label
-  # `pod_uid`.
+  # that rule sets `instance` to the pod name.
   relabelings: []
   # -- Metric relabeling rules, for example to drop metrics. Rules and dashboard panels that use a dropped metric have
   # no data.

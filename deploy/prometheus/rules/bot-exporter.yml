@@ -13,8 +13,10 @@ groups:
       # Fires if none of a job's exporters could be scraped for most of the last 10m.
       - alert: BotExporterDown
         expr: |-
-          group by (cluster, namespace, job) (last_over_time(bot_exporter_ready[1d] offset 10m))
-          unless count_over_time(group by (cluster, namespace, job) (bot_exporter_ready)[10m:1m]) > 3
+          group without (instance, partition, pod) (last_over_time(bot_exporter_ready[1d] offset 10m))
+          unless count_over_time(group without (instance, partition, pod) (bot_exporter_ready)[10m:1m]) > 3
+          unless on (cluster, namespace, job) count by (cluster, namespace, job) (count_over_time(group without (instance, partition, pod) (bot_exporter_ready)[10m:1m]) > 3)
+          >= max_over_time(count by (cluster, namespace, job) (group without (instance, partition, pod) (bot_exporter_ready and bot_exporter_ready offset 10m))[1d:5m])
           or absent(last_over_time(bot_exporter_ready[1d]))
         for: 5m
         labels:
@@ -24,12 +26,12 @@ groups:
           summary: 'Prometheus cannot scrape any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}: KPIs are missing, and KPI alerts cannot fire.'
           description: >-
             Prometheus is getting no metrics from any exporter. They may be down, restarting repeatedly or unreachable.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterDown.md
       # Fires if none of a job's exporters is ready.
       - alert: BotExporterNotReady
-        expr: max by (cluster, namespace, job, partition) (max_over_time(bot_exporter_ready[5m])) == 0
+        expr: max without (instance, pod) (max_over_time(bot_exporter_ready[5m])) == 0
         for: 10m
         labels:
           module: exporter
@@ -38,17 +40,25 @@ groups:
           summary: 'No exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} has been ready for 10 minutes: KPIs are missing or not updating.'
           description: >-
             Every exporter is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterNotReady.md
       # Fires if none of a job's standalone receivers could be scraped for most of the last 10m.
       - alert: BotReceiverDown
         expr: |-
-          group by (cluster, namespace, job) (last_over_time(bot_exporter_receive_events_total[1d] offset 10m))
-          unless count_over_time(group by (cluster, namespace, job) (bot_exporter_receive_events_total)[10m:1m]) > 3
-          unless group by (cluster, namespace, job) (last_over_time(bot_exporter_ready[1d]))
-          or sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_exporter_receive_refused_total{reason="not_stored"}[5m]))) > 0
-          unless sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_exporter_receive_events_total[5m]))) > 0
+          group without (instance, node, partition, pod, protocol) (last_over_time(bot_exporter_receive_events_total[1d] offset 10m))
+          unless count_over_time(group without (instance, node, partition, pod, protocol) (bot_exporter_receive_events_total)[10m:1m]) > 3
+          unless on (cluster, namespace, job) count by (cluster, namespace, job) (
+            count_over_time(group without (instance, node, partition, pod, protocol) (bot_exporter_receive_events_total)[10m:1m]) > 3
+          )
+          >= max_over_time(
+            count by (cluster, namespace, job) (
+              group without (instance, node, partition, pod, protocol) (bot_exporter_receive_events_total and bot_exporter_receive_events_total offset 10m)
+            )[1d:5m]
+          )
+          unless group without (instance, node, partition, pod) (last_over_time(bot_exporter_ready[1d]))
+          or sum without (partition, reason) (max without (instance, pod, node) (increase(bot_exporter_receive_refused_total{reason="not_stored"}[5m]))) > 0
+          unless sum without (partition, protocol) (max without (instance, pod, node) (increase(bot_exporter_receive_events_total[5m]))) > 0
         for: 5m
         labels:
           module: exporter
@@ -57,10 +67,10 @@ groups:
           summary: 'The receiver of job {{ $labels.job }} is not accepting events: events that bots send over HTTP are missing from the KPIs.'
           description: >-
             Either Prometheus cannot scrape the receiver, or the receiver is failing to store any events in NATS.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
-      # Fires if the embedded NATS server has used more than 95% of its storage.
+      # Fires if the embedded NATS server has used more than 95% of its storage, or has dropped recent events in the last day.
       - alert: BotReceiverDown
         expr: last_over_time(bot_exporter_embedded_storage_usage_ratio[5m]) > 0.95
         for: 5m
@@ -71,17 +81,17 @@ groups:
         annotations:
           summary: >-
             Exporter {{ $labels.instance }} of
-            {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the embedded NATS server has used
-            {{ $value | printf "%.2g" | humanizePercentage }} of its storage, and refuses new events when it is full.
+            {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the embedded NATS server is running out of storage.
           description: >-
-            The exporter could not make room by dropping its oldest counted events. Free or add disk space.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            The exporter could not make room, or had to drop events that earlier backups need. The server refuses new events when it is full. Free or add disk
+            space, and take a new backup.
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
       # Fires if at least one of the configured partitions has no ready exporter.
       - alert: BotPartitionMissing
         expr: |-
-          group by (cluster, namespace, job) (
+          group without (instance, partition, pod) (
             last_over_time(bot_exporter_partitions[5m])
             == on (job) group_left () max by (job) (last_over_time(bot_exporter_partitions[5m]))
           )
@@ -97,19 +107,19 @@ groups:
           summary: 'Job {{ $labels.job }}: no exporter is ready for {{ $value }} of its partitions, so KPIs are too low.'
           description: >-
             The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionMissing.md
       # Fires if the exporters of a job report different numbers of partitions.
       - alert: BotPartitionsMixed
         expr: |-
-          max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
-          > min by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
-          or max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
-          > count by (cluster, namespace, job) (max by (cluster, namespace, job, partition) (last_over_time(bot_exporter_partitions[5m])))
+          max without (instance, partition, pod) (last_over_time(bot_exporter_partitions[5m]))
+          > min without (instance, partition, pod) (last_over_time(bot_exporter_partitions[5m]))
+          or max without (instance, partition, pod) (last_over_time(bot_exporter_partitions[5m]))
+          > count without (partition) (max without (instance, pod) (last_over_time(bot_exporter_partitions[5m])))
           > on (job) group_left () min by (job) (
-            max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
-            > count by (cluster, namespace, job) (max by (cluster, namespace, job, partition) (last_over_time(bot_exporter_partitions[5m])))
+            max without (instance, partition, pod) (last_over_time(bot_exporter_partitions[5m]))
+            > count without (partition) (max without (instance, pod) (last_over_time(bot_exporter_partitions[5m])))
           )
         for: 10m
         labels:
@@ -119,12 +129,19 @@ groups:
           summary: 'Job {{ $labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.'
           description: >-
             The exporters have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionsMixed.md
       # Fires if more than 0 events arrived in the wrong partition in the last 1h.
       - alert: BotEventsMisplaced
-        expr: sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_exporter_misplaced_events_total[1h]))) > 0
+        expr: |-
+          sum without (partition) (
+            max without (instance, pod) (
+              increase(bot_exporter_misplaced_events_total[1h])
+              or sum_over_time(avg without (instance, pod) (bot_exporter_misplaced_events_total - bot_exporter_misplaced_events_total offset 5m >= 0)[1h:5m])
+              and ignoring (instance, pod) (present_over_time(bot_exporter_misplaced_events_total[1h:5m]) unless bot_exporter_misplaced_events_total)
+            )
+          ) > 0
         labels:
           module: exporter
           severity: warning
@@ -133,7 +150,7 @@ groups:
           description: >-
             Each event is still counted once, but a user or chat with events in two partitions is counted twice. Either the subject mappings of the NATS servers
             do not match --partition, or an event's subject contains the wrong bot or channel.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMisplaced.md
       # Fires if targets have the same first event, and differ in a label other than `instance`, `pod` and `replica_labels`.
@@ -147,10 +164,10 @@ groups:
           module: exporter
           severity: warning
         annotations:
-          summary: 'Job {{ $labels.job }}: dashboards and alerts are adding up {{ $value }} replicas, so KPIs are too high.'
+          summary: 'Job {{ $labels.job }}: the dashboards are adding up {{ $value }} replicas, so KPIs are too high.'
           description: >-
             Several targets appear to count the same stream. Add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedTwice.md
       # Fires if the timestamp of the first event that an exporter counted changed in the last 1d.
@@ -169,12 +186,12 @@ groups:
           description: >-
             In the last day, the exporter started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a
             counter reset, so it adds the earlier events a second time.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedAnew.md
       # Fires if an exporter reports that the NATS stream no longer matches its saved position.
       - alert: BotStreamIdentityBroken
-        expr: max by (cluster, namespace, job, field) (last_over_time(bot_exporter_stream_mismatch[5m])) > 0
+        expr: max without (instance, partition, pod) (last_over_time(bot_exporter_stream_mismatch[5m])) > 0
         for: 1m
         labels:
           module: exporter
@@ -184,12 +201,22 @@ groups:
           description: >-
             The stream differs from the checkpoint (the saved counters and stream position) in the field "{{ $labels.field }}". The exporter serves no KPIs until
             you resolve the mismatch as described in the runbook.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamIdentityBroken.md
       # Fires if NATS lost more than 0 messages in the last 1h.
       - alert: BotBrokerLostMessages
-        expr: sum by (cluster, namespace, job) (max without (instance, pod) (increase(bot_exporter_broker_lost_messages_total[1h]))) > 0
+        expr: |-
+          sum without (partition) (
+            max without (instance, pod) (
+              increase(bot_exporter_broker_lost_messages_total[1h])
+              or sum_over_time(avg without (instance, pod) (bot_exporter_broker_lost_messages_total - bot_exporter_broker_lost_messages_total offset 5m >= 0)[1h:5m])
+              and ignoring (instance, pod) (
+                present_over_time(bot_exporter_broker_lost_messages_total[1h:5m])
+                unless bot_exporter_broker_lost_messages_total
+              )
+            )
+          ) > 0
         labels:
           module: exporter
           severity: warning
@@ -198,7 +225,7 @@ groups:
           description: >-
             The usual cause is a power failure. The number includes only messages that the exporter had already counted, and they remain in the KPIs. An unknown
             number of unread messages may also be lost, and their events will never be counted.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerLostMessages.md
       # Fires if the backlog is above 10000 messages.
@@ -218,7 +245,7 @@ groups:
           description: >-
             The exporter has not yet processed all messages in the stream. The threshold is a backlog of 10000 messages, or any backlog if the exporter has made
             no progress for 15 minutes.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterLagging.md
       # Fires if the exporter last saved its counters to disk more than 5m ago.
@@ -236,20 +263,20 @@ groups:
           description: >-
             The exporter is not saving its counters to disk. After a crash, it would have to reprocess all messages since the last checkpoint. That works only if
             the stream still contains those messages.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCheckpointStale.md
       # Fires if replicas have different states, or stay at different positions.
       - alert: BotReplicasDiverged
         expr: |-
-          min by (cluster, namespace, job, basis) (
+          min without (instance, partition, pod, slot) (
             bot_exporter_state_digest_sequence
             and on (job, basis, slot) (
               stddev by (job, basis, slot) (bot_exporter_state_digest) > 0
               and stddev by (job, basis, slot) (bot_exporter_state_digest_sequence) == 0
             )
           )
-          or min by (cluster, namespace, job) (
+          or min without (partition) (
             min without (instance, pod) (bot_exporter_applied_sequence and bot_exporter_ready == 1)
             < max without (instance, pod) (min_over_time(bot_exporter_applied_sequence[10m]) and bot_exporter_ready == 1)
           )
@@ -260,8 +287,26 @@ groups:
         annotations:
           summary: 'Job {{ $labels.job }}: replicas counted differently, so their KPIs may disagree.'
           description: >-
-            They differ at stream message {{ $value }}. If they read different streams, give them different jobs.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            The replicas differ at message {{ $value }} of the stream.
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReplicasDiverged.md
+      # Fires if targets that differ only in `instance`, `pod` and `replica_labels` have different first events.
+      - alert: BotReplicasDiverged
+        expr: |-
+          max without (instance, pod) (bot_exporter_first_event_timestamp_seconds > 0)
+          > min without (instance, pod) (bot_exporter_first_event_timestamp_seconds > 0)
+        for: 5m
+        labels:
+          module: exporter
+          severity: warning
+          state: different_streams
+        annotations:
+          summary: 'Job {{ $labels.job }}: exporters with the same labels read different streams, or one of them started without a backup.'
+          description: >-
+            They count as replicas, so only one of them is in the KPIs. If they read different streams, give them different target labels. Otherwise, copy the
+            state of the older replica.
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReplicasDiverged.md
       # Fires if the last configuration reload failed.
@@ -278,7 +323,7 @@ groups:
             fail.
           description: >-
             The exporter could not read or apply its configuration file, and is still using the previous configuration. Fix the file before the exporter restarts.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotConfigReloadFailed.md
       # Fires if the clocks of the NATS server and the exporter differ by more than 1m.
@@ -295,7 +340,7 @@ groups:
             {{ $value | humanizeDuration }} (threshold 1 minute).
           description: >-
             One of the two clocks is wrong. The exporter uses the NATS server's timestamps to place events in time, so event times may be wrong.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
       # Fires if the NATS server's clock was ahead and has been set back.
@@ -313,12 +358,12 @@ groups:
           description: >-
             NATS stored messages with future timestamps before its clock was corrected. Until real time reaches {{ $value | humanizeTimestamp }}, the exporter
             does not close chats, start a new day, or remove users from rolling windows. Message totals still update.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
       # Fires if an exporter reports that a stream does not store the expected subjects, fails to copy messages from another stream, or disturbs a list of streams through an outage or a wrong clock.
       - alert: BotStreamUnread
-        expr: max by (cluster, namespace, job, setting, stream) (last_over_time(bot_exporter_stream_advice{setting=~"subjects|origin|waiting|clock"}[5m])) > 0
+        expr: max without (instance, partition, pod) (last_over_time(bot_exporter_stream_advice{setting=~"subjects|origin|waiting|clock"}[5m])) > 0
         for: 5m
         labels:
           module: exporter
@@ -329,7 +374,7 @@ groups:
             {{- with index $labels "stream" }} Check the stream {{ . }}.{{ end }}{{ if eq $labels.setting "waiting" }} All KPI alerts are blind until it is back.{{ end }}
           description: >-
             The exporter reports the problem "{{ $labels.setting }}" for a NATS stream. Its status page has the details, and the runbook has the remedy.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamUnread.md
       # Fires if the number of KPI series is above 90% of the limit in `limits.series`.
@@ -346,12 +391,18 @@ groups:
             {{ $value | printf "%.2g" | humanizePercentage }} of the series limit (threshold 90%).
           description: >-
             When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other label values together as __other__.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
+  - name: bot-exporter.alerts.2
+    interval: 1m
+    rules:
       # Fires if Prometheus has the exporter's counters, but not the classic series of its histograms.
       - alert: BotSeriesNearLimit
-        expr: group by (cluster, namespace, job) (last_over_time(bot_questions_total[5m]) unless on (cluster, namespace, job, partition) last_over_time(bot_response_seconds_count[5m]))
+        expr: |-
+          group without (bot, channel, instance, partition, pod) (
+            last_over_time(bot_questions_total[5m]) unless ignoring (bot, channel, instance, pod, sender) last_over_time(bot_response_seconds_count[5m])
+          )
         for: 15m
         labels:
           module: exporter
@@ -362,18 +413,19 @@ groups:
           description: >-
             Prometheus probably scrapes only native histograms. Add always_scrape_classic_histograms: true to the scrape job. In Prometheus 2, the setting is
             scrape_classic_histograms.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
-  - name: bot-exporter.alerts.2
-    interval: 1m
-    rules:
       # Fires if Prometheus has user messages, but not the gauges for alerts.
       - alert: BotSeriesNearLimit
         expr: |-
-          group by (cluster, namespace, job) (
+          group without (bot, channel, instance, partition, pod, sender) (
             last_over_time(bot_messages_total{sender="user"}[5m]) > 0
-            unless on (cluster, namespace, job, partition) (last_over_time(bot_silence_seconds[5m]) and on (cluster, namespace, job, partition) last_over_time(bot_baseline_deviation[5m]))
+            unless ignoring (bot, channel, instance, pod, sender) (
+              last_over_time(bot_silence_seconds[5m]) and ignoring (bot, channel, direction, evaluator, instance, kpi, outcome, pod, segment, tool) last_over_time(
+                bot_baseline_deviation[5m]
+              )
+            )
           )
         for: 15m
         labels:
@@ -384,12 +436,12 @@ groups:
           summary: 'Job {{ $labels.job }}: Prometheus lacks the exporter''s gauges, so BotTrafficStopped and other alerts cannot fire.'
           description: >-
             The exporter is older than the rules, or the scrape job drops series.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ urlquery $labels.job }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
       # Fires if the oldest span that no receiver has processed was stored more than 2m ago.
       - alert: BotReceiverLagging
-        expr: max by (cluster, namespace, job) (last_over_time(bot_exporter_receive_span_lag_seconds[5m])) > 120
+        expr: max without (instance, partition, pod) (last_over_time(bot_exporter_receive_span_lag_seconds[5m])) > 120
         for: 10m
         labels:
           module: exporter
@@ -399,13 +451,13 @@ groups:
           description: >-
             The receivers have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span stream deletes these spans
             before they are processed, their chats are lost.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLagging.md
       # Fires if a job's receivers lost more than 0 spans in the last 1h.
       - alert: BotReceiverLostSpans
         expr: |-
-          sum by (cluster, namespace, job) (
+          sum without (instance, partition, pod) (
             sum without (reason) (last_over_time(bot_exporter_receive_lost_spans_total[1h])) > 0
             and last_over_time(process_start_time_seconds[1h]) > time() - 3600
             or sum without (reason) (increase(bot_exporter_receive_lost_spans_total[1h]))
@@ -418,6 +470,6 @@ groups:
           description: >-
             The receivers lost messages from the span stream (about {{ $value | printf "%.0f" }} in the last hour). Each message can hold several spans. The KPIs
             for this period will stay too low.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-exporter?from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLostSpans.md

@@ -7,12 +7,12 @@ groups:
       - alert: BotNegativeFeedbackHigh
         expr: |-
           (
-            max by (cluster, namespace, job, bot, channel, worsened) (
+            max without (direction, instance, kpi, partition, pod) (
               bot_incident_worsening_deviation{kpi="negative_feedback"}
               or bot_baseline_deviation{kpi="negative_feedback"}
             )
             or last_over_time(
-              max by (cluster, namespace, job, bot, channel, worsened) (
+              max without (direction, instance, kpi, partition, pod) (
                 bot_incident_worsening_deviation{kpi="negative_feedback"}
                 or bot_baseline_deviation{kpi="negative_feedback"}
               )[6h:1m]
@@ -25,9 +25,10 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
-            {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
+            {{ $subject := printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"`
+            $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
+            {{- range $k, $v := $labels }}{{ if match `^[a-z]\w*$` $k }}{{ $subject = reReplaceAll `[[:punct:]]` `\$0` $v | printf `%s|` | printf `%s,%s=~%q`
+            $subject $k }}{{ end }}{{ end }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
             {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
             {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
@@ -40,7 +41,7 @@ groups:
             {{- with $cause }} Likely cause: {{ . }}.{{ else }} No single cause stands out so far.{{ end }}{{ end }}
           description: >-
             A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotNegativeFeedbackHigh --bot={{ urlquery $labels.bot }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="negative_feedback"} > 0)`
             $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
@@ -54,10 +55,24 @@ groups:
       # The threshold does not apply to a detected incident, or if very few chats raise the rate.
       - alert: BotNegativeFeedbackHigh
         expr: |-
-          sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating="negative"}[1d])))
-          / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d]))) >= 100) > 0.4
-          unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="negative_feedback"}[1d]) == 0
-          or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="negative_feedback"}) > 0.34
+          sum without (partition, rating) (
+            max without (instance, pod) (
+              delta(bot_feedback_ratings{rating="negative"}[1d])
+              or sum_over_time(avg without (instance, pod) (bot_feedback_ratings{rating="negative"} - bot_feedback_ratings offset 15m)[1d:15m])
+              and ignoring (instance, pod) (present_over_time(bot_feedback_ratings{rating="negative"}[1d:1h]) unless bot_feedback_ratings)
+            )
+          )
+          / (
+            sum without (partition, rating) (
+              max without (instance, pod) (
+                delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])
+                or sum_over_time(avg without (instance, pod) (bot_feedback_ratings{rating=~"positive|negative"} - bot_feedback_ratings offset 15m)[1d:15m])
+                and ignoring (instance, pod) (present_over_time(bot_feedback_ratings{rating=~"positive|negative"}[1d:1h]) unless bot_feedback_ratings)
+              )
+            ) >= 100
+          ) > 0.4
+          unless ignoring (instance, kpi, partition, pod) last_over_time(bot_threshold_applies{kpi="negative_feedback"}[1d]) == 0
+          or max without (instance, kpi, partition, pod) (bot_recent_rate{kpi="negative_feedback"}) > 0.34
           and on (cluster, namespace, job, bot, channel) (
             last_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}[1h])
             or max without (cluster) (ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready)
@@ -72,7 +87,7 @@ groups:
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 40%).'
           description: >-
             A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotNegativeFeedbackHigh --bot={{ urlquery $labels.bot }} --from=2d
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md

@@ -7,12 +7,12 @@ groups:
       - alert: BotHandoverRateHigh
         expr: |-
           (
-            max by (cluster, namespace, job, bot, channel, worsened) (
+            max without (direction, instance, kpi, partition, pod) (
               bot_incident_worsening_deviation{kpi="handover"}
               or bot_baseline_deviation{kpi="handover",direction="up"}
             )
             or last_over_time(
-              max by (cluster, namespace, job, bot, channel, worsened) (
+              max without (direction, instance, kpi, partition, pod) (
                 bot_incident_worsening_deviation{kpi="handover"}
                 or bot_baseline_deviation{kpi="handover",direction="up"}
               )[6h:1m]
@@ -25,9 +25,10 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
-            {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
+            {{ $subject := printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"`
+            $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
+            {{- range $k, $v := $labels }}{{ if match `^[a-z]\w*$` $k }}{{ $subject = reReplaceAll `[[:punct:]]` `\$0` $v | printf `%s|` | printf `%s,%s=~%q`
+            $subject $k }}{{ end }}{{ end }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
             {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
             {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
@@ -40,7 +41,7 @@ groups:
             {{- with $cause }} Likely cause: {{ . }}.{{ else }} No single cause stands out so far.{{ end }}{{ end }}
           description: >-
             Users ask for a human agent in a high percentage of chats.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotHandoverRateHigh --bot={{ urlquery $labels.bot }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="up"} > 0)`
             $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
@@ -56,14 +57,48 @@ groups:
         expr: |-
           (
             (
-              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1h])))
-              > 0.2 * sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) + 15
+              sum without (partition, via) (
+                max without (instance, pod) (
+                  increase(bot_handover_chats_total[1h])
+                  or sum_over_time(avg without (instance, pod) (bot_handover_chats_total - bot_handover_chats_total offset 5m >= 0)[1h:5m])
+                  and ignoring (instance, pod) (present_over_time(bot_handover_chats_total[1h:5m]) unless bot_handover_chats_total)
+                )
+              )
+              > 0.2 * sum without (initiator, partition) (
+                max without (instance, pod) (
+                  increase(bot_chats_started_total[1h])
+                  or sum_over_time(avg without (instance, pod) (bot_chats_started_total - bot_chats_started_total offset 5m >= 0)[1h:5m])
+                  and ignoring (instance, pod) (present_over_time(bot_chats_started_total[1h:5m]) unless bot_chats_started_total)
+                )
+              ) + 15
             )
-            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) >= 50) > 0.3
-            or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1d])))
-            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) >= 50) > 0.3
+            / (
+              sum without (initiator, partition) (
+                max without (instance, pod) (
+                  increase(bot_chats_started_total[1h])
+                  or sum_over_time(avg without (instance, pod) (bot_chats_started_total - bot_chats_started_total offset 5m >= 0)[1h:5m])
+                  and ignoring (instance, pod) (present_over_time(bot_chats_started_total[1h:5m]) unless bot_chats_started_total)
+                )
+              ) >= 50
+            ) > 0.3
+            or sum without (partition, via) (
+              max without (instance, pod) (
+                increase(bot_handover_chats_total[1d])
+                or sum_over_time(avg without (instance, pod) (bot_handover_chats_total - bot_handover_chats_total offset 15m >= 0)[1d:15m])
+                and ignoring (instance, pod) (present_over_time(bot_handover_chats_total[1d:1h]) unless bot_handover_chats_total)
+              )
+            )
+            / (
+              sum without (initiator, partition) (
+                max without (instance, pod) (
+                  increase(bot_chats_started_total[1d])
+                  or sum_over_time(avg without (instance, pod) (bot_chats_started_total - bot_chats_started_total offset 15m >= 0)[1d:15m])
+                  and ignoring (instance, pod) (present_over_time(bot_chats_started_total[1d:1h]) unless bot_chats_started_total)
+                )
+              ) >= 50
+            ) > 0.3
           )
-          unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="handover"}[1d]) == 0
+          unless ignoring (instance, kpi, partition, pod) last_over_time(bot_threshold_applies{kpi="handover"}[1d]) == 0
         for: 10m
         keep_firing_for: 10m
         labels:
@@ -74,7 +109,7 @@ groups:
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 30%).'
           description: >-
             Users ask for a human agent in a high percentage of chats.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotHandoverRateHigh --bot={{ urlquery $labels.bot }} --from=1d
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&var-smoothing=1h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
@@ -82,8 +117,8 @@ groups:
       - alert: BotHandoverFell
         expr: |-
           (
-            max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})
-            or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="handover",direction="down"})[6h:1m])
+            max without (direction, instance, kpi, partition, pod) (bot_baseline_deviation{kpi="handover",direction="down"})
+            or last_over_time(max without (direction, instance, kpi, partition, pod) (bot_baseline_deviation{kpi="handover",direction="down"})[6h:1m])
           ) >= 1
         keep_firing_for: 10m
         labels:
@@ -92,9 +127,10 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
-            {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="down"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
-            Bot {{ $labels.bot }} on {{ $labels.channel }}:
+            {{ $subject := printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="down"`
+            $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
+            {{- range $k, $v := $labels }}{{ if match `^[a-z]\w*$` $k }}{{ $subject = reReplaceAll `[[:punct:]]` `\$0` $v | printf `%s|` | printf `%s,%s=~%q`
+            $subject $k }}{{ end }}{{ end }}Bot {{ $labels.bot }} on {{ $labels.channel }}:
             {{ range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
             {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
             {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
@@ -103,7 +139,7 @@ groups:
             {{- else }}handovers have almost stopped{{ end }}.
           description: >-
             Users have almost stopped asking for a human agent. The handover feature may be broken.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotHandoverFell --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="handover",direction="down"} > 0)`
             $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
@@ -118,26 +154,60 @@ groups:
       - alert: BotHandoverWaitLong
         expr: |-
           histogram_quantile(
-            0.75, sum by (cluster, namespace, job, bot, channel, le) (
-              max without (instance, pod) (increase(bot_handover_wait_seconds_bucket[1h]))
-              or -1 * label_replace(max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[1h])), "le", "+Inf", "", "")
+            0.75, sum without (partition, wait) (
+              max without (instance, pod) (
+                increase(bot_handover_wait_seconds_bucket[1h])
+                or sum_over_time(avg without (instance, pod) (bot_handover_wait_seconds_bucket - bot_handover_wait_seconds_bucket offset 5m >= 0)[1h:5m])
+                and ignoring (instance, pod) (present_over_time(bot_handover_wait_seconds_bucket[1h:5m]) unless bot_handover_wait_seconds_bucket)
+              )
+              or -1 * label_replace(
+                max without (instance, pod) (
+                  increase(bot_handover_late_total{wait="long"}[1h])
+                  or sum_over_time(avg without (instance, pod) (bot_handover_late_total{wait="long"} - bot_handover_late_total offset 5m >= 0)[1h:5m])
+                  and ignoring (instance, pod) (present_over_time(bot_handover_late_total{wait="long"}[1h:5m]) unless bot_handover_late_total)
+                ), "le", "+Inf", "", ""
+              )
             )
           ) > 300
           and (
-            sum by (cluster, namespace, job, bot, channel) (
-              max without (instance, pod) (increase(bot_handover_wait_seconds_count[1h]))
-              or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[1h]))
+            sum without (partition, wait) (
+              max without (instance, pod) (
+                increase(bot_handover_wait_seconds_count[1h])
+                or sum_over_time(avg without (instance, pod) (bot_handover_wait_seconds_count - bot_handover_wait_seconds_count offset 5m >= 0)[1h:5m])
+                and ignoring (instance, pod) (present_over_time(bot_handover_wait_seconds_count[1h:5m]) unless bot_handover_wait_seconds_count)
+              )
+              or -1 * max without (instance, pod) (
+                increase(bot_handover_late_total{wait="long"}[1h])
+                or sum_over_time(avg without (instance, pod) (bot_handover_late_total{wait="long"} - bot_handover_late_total offset 5m >= 0)[1h:5m])
+                and ignoring (instance, pod) (present_over_time(bot_handover_late_total{wait="long"}[1h:5m]) unless bot_handover_late_total)
+              )
             ) >= 20
             or histogram_quantile(
-              0.6, sum by (cluster, namespace, job, bot, channel, le) (
-                max without (instance, pod) (increase(bot_handover_wait_seconds_bucket[4h]))
-                or -1 * label_replace(max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[4h])), "le", "+Inf", "", "")
+              0.6, sum without (partition, wait) (
+                max without (instance, pod) (
+                  increase(bot_handover_wait_seconds_bucket[4h])
+                  or sum_over_time(avg without (instance, pod) (bot_handover_wait_seconds_bucket - bot_handover_wait_seconds_bucket offset 5m >= 0)[4h:5m])
+                  and ignoring (instance, pod) (present_over_time(bot_handover_wait_seconds_bucket[4h:5m]) unless bot_handover_wait_seconds_bucket)
+                )
+                or -1 * label_replace(
+                  max without (instance, pod) (
+                    increase(bot_handover_late_total{wait="long"}[4h])
+                    or sum_over_time(avg without (instance, pod) (bot_handover_late_total{wait="long"} - bot_handover_late_total offset 5m >= 0)[4h:5m])
+                    and ignoring (instance, pod) (present_over_time(bot_handover_late_total{wait="long"}[4h:5m]) unless bot_handover_late_total)
+                  ), "le", "+Inf", "", ""
+                )
               )
             ) > 300
-            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_requests_total{via="takeover"}[4h]))) >= 20
-            unless on (cluster, namespace, job, bot, channel) avg_over_time(bot_threshold_applies{kpi="acceptances"}[4h]) < 0.5
+            and sum without (cause, partition, via) (
+              max without (instance, pod) (
+                increase(bot_handover_requests_total{via="takeover"}[4h])
+                or sum_over_time(avg without (instance, pod) (bot_handover_requests_total{via="takeover"} - bot_handover_requests_total offset 5m >= 0)[4h:5m])
+                and ignoring (instance, pod) (present_over_time(bot_handover_requests_total{via="takeover"}[4h:5m]) unless bot_handover_requests_total)
+              )
+            ) >= 20
+            unless ignoring (instance, kpi, partition, pod) avg_over_time(bot_threshold_applies{kpi="acceptances"}[4h]) < 0.5
           )
-          unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="acceptances"}[1h]) == 0
+          unless ignoring (instance, kpi, partition, pod) last_over_time(bot_threshold_applies{kpi="acceptances"}[1h]) == 0
           unless on (cluster, namespace, job, bot, channel) last_over_time(ALERTS{alertname="BotHandoverWaitLong",alertstate="firing",window="now",severity="warning"}[1h])
         for: 20m
         keep_firing_for: 1h
@@ -150,7 +220,7 @@ groups:
             in the last hour (threshold 5 minutes).
           description: >-
             Users are waiting too long for a human agent. About 25% of the accepted handover requests took even longer.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotHandoverWaitLong --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             --from=3h
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
@@ -159,24 +229,32 @@ groups:
       # The offsets check that agents were on duty within 90 minutes of this time yesterday and last week.
       - alert: BotHandoverWaitLong
         expr: |-
-          max by (cluster, namespace, job, bot, channel) (bot_handover_oldest_recent_wait_seconds) > 600
-          and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_requests_total{via="takeover"}[30m]))) >= 5
-          unless sum by (cluster, namespace, job, bot, channel) (
+          max without (instance, partition, pod) (bot_handover_oldest_recent_wait_seconds) > 600
+          and sum without (cause, partition, via) (max without (instance, pod) (increase(bot_handover_requests_total{via="takeover"}[30m]))) >= 5
+          unless sum without (partition, wait) (
             max without (instance, pod) (increase(bot_handover_wait_seconds_count[30m]))
             or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[30m]))
           ) > 0
-          and sum by (cluster, namespace, job, bot, channel) (
-            max without (instance, pod) (increase(bot_handover_wait_seconds_count[6h]))
-            or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[6h]))
+          and sum without (partition, wait) (
+            max without (instance, pod) (
+              increase(bot_handover_wait_seconds_count[6h])
+              or sum_over_time(avg without (instance, pod) (bot_handover_wait_seconds_count - bot_handover_wait_seconds_count offset 5m >= 0)[6h:5m])
+              and ignoring (instance, pod) (present_over_time(bot_handover_wait_seconds_count[6h:5m]) unless bot_handover_wait_seconds_count)
+            )
+            or -1 * max without (instance, pod) (
+              increase(bot_handover_late_total{wait="long"}[6h])
+              or sum_over_time(avg without (instance, pod) (bot_handover_late_total{wait="long"} - bot_handover_late_total offset 5m >= 0)[6h:5m])
+              and ignoring (instance, pod) (present_over_time(bot_handover_late_total{wait="long"}[6h:5m]) unless bot_handover_late_total)
+            )
           ) > 0
           and min_over_time(
-            sum by (cluster, namespace, job, bot, channel) (
+            sum without (partition, wait) (
               max without (instance, pod) (increase(bot_handover_wait_seconds_count[30m]))
               or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[30m]))
             )[3h:30m] offset 1350m
           ) > 0
           unless min_over_time(
-            sum by (cluster, namespace, job, bot, channel) (
+            sum without (partition, wait) (
               max without (instance, pod) (increase(bot_handover_wait_seconds_count[30m]))
               or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="long"}[30m]))
             )[3h:30m] offset 9990m
@@ -191,7 +269,7 @@ groups:
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: a user has been waiting {{ $value | humanizeDuration }} for a human agent (threshold 10 minutes).'
           description: >-
             No human agent has accepted a handover request in the last 30 minutes, although human agents are usually on duty at this time.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotHandoverWaitLong --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
@@ -199,40 +277,88 @@ groups:
       # A help desk that works now is exempt if it missed the requests while it was closed, or has had an alert.
       - alert: BotHandoverUnanswered
         expr: |-
-          sum by (cluster, namespace, job, bot, channel) (
-            max without (instance, pod) (increase(bot_handover_unanswered_total[1d]))
-            or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="short"}[1d]))
+          sum without (partition, wait) (
+            max without (instance, pod) (
+              increase(bot_handover_unanswered_total[1d])
+              or sum_over_time(avg without (instance, pod) (bot_handover_unanswered_total - bot_handover_unanswered_total offset 15m >= 0)[1d:15m])
+              and ignoring (instance, pod) (present_over_time(bot_handover_unanswered_total[1d:1h]) unless bot_handover_unanswered_total)
+            )
+            or -1 * max without (instance, pod) (
+              increase(bot_handover_late_total{wait="short"}[1d])
+              or sum_over_time(avg without (instance, pod) (bot_handover_late_total{wait="short"} - bot_handover_late_total offset 15m >= 0)[1d:15m])
+              and ignoring (instance, pod) (present_over_time(bot_handover_late_total{wait="short"}[1d:1h]) unless bot_handover_late_total)
+            )
           )
           / (
-            sum by (cluster, namespace, job, bot, channel) (
-              max without (instance, pod) (increase(bot_handover_wait_seconds_count[1d]))
-              or max without (instance, pod) (increase(bot_handover_untimed_total[1d]))
+            sum without (by, partition) (
+              max without (instance, pod) (
+                increase(bot_handover_wait_seconds_count[1d])
+                or sum_over_time(avg without (instance, pod) (bot_handover_wait_seconds_count - bot_handover_wait_seconds_count offset 15m >= 0)[1d:15m])
+                and ignoring (instance, pod) (present_over_time(bot_handover_wait_seconds_count[1d:1h]) unless bot_handover_wait_seconds_count)
+              )
+              or max without (instance, pod) (
+                increase(bot_handover_untimed_total[1d])
+                or sum_over_time(avg without (instance, pod) (bot_handover_untimed_total - bot_handover_untimed_total offset 15m >= 0)[1d:15m])
+                and ignoring (instance, pod) (present_over_time(bot_handover_untimed_total[1d:1h]) unless bot_handover_untimed_total)
+              )
             )
-            + sum by (cluster, namespace, job, bot, channel) (
-              max without (instance, pod) (increase(bot_handover_unanswered_total[1d]))
-              or -1 * max without (instance, pod) (increase(bot_handover_late_total[1d]))
+            + sum without (partition, wait) (
+              max without (instance, pod) (
+                increase(bot_handover_unanswered_total[1d])
+                or sum_over_time(avg without (instance, pod) (bot_handover_unanswered_total - bot_handover_unanswered_total offset 15m >= 0)[1d:15m])
+                and ignoring (instance, pod) (present_over_time(bot_handover_unanswered_total[1d:1h]) unless bot_handover_unanswered_total)
+              )
+              or -1 * max without (instance, pod) (
+                increase(bot_handover_late_total[1d])
+                or sum_over_time(avg without (instance, pod) (bot_handover_late_total - bot_handover_late_total offset 15m >= 0)[1d:15m])
+                and ignoring (instance, pod) (present_over_time(bot_handover_late_total[1d:1h]) unless bot_handover_late_total)
+              )
             ) >= 50
           ) > 0.5
-          unless sum by (cluster, namespace, job, bot, channel) (
-            max without (instance, pod) (increase(bot_handover_unanswered_total[6h]))
-            or -1 * max without (instance, pod) (increase(bot_handover_late_total{wait="short"}[6h]))
+          unless sum without (partition, wait) (
+            max without (instance, pod) (
+              increase(bot_handover_unanswered_total[6h])
+              or sum_over_time(avg without (instance, pod) (bot_handover_unanswered_total - bot_handover_unanswered_total offset 5m >= 0)[6h:5m])
+              and ignoring (instance, pod) (present_over_time(bot_handover_unanswered_total[6h:5m]) unless bot_handover_unanswered_total)
+            )
+            or -1 * max without (instance, pod) (
+              increase(bot_handover_late_total{wait="short"}[6h])
+              or sum_over_time(avg without (instance, pod) (bot_handover_late_total{wait="short"} - bot_handover_late_total offset 5m >= 0)[6h:5m])
+              and ignoring (instance, pod) (present_over_time(bot_handover_late_total{wait="short"}[6h:5m]) unless bot_handover_late_total)
+            )
           )
           / (
-            sum by (cluster, namespace, job, bot, channel) (
-              max without (instance, pod) (increase(bot_handover_wait_seconds_count[6h]))
-              or max without (instance, pod) (increase(bot_handover_untimed_total[6h]))
+            sum without (by, partition) (
+              max without (instance, pod) (
+                increase(bot_handover_wait_seconds_count[6h])
+                or sum_over_time(avg without (instance, pod) (bot_handover_wait_seconds_count - bot_handover_wait_seconds_count offset 5m >= 0)[6h:5m])
+                and ignoring (instance, pod) (present_over_time(bot_handover_wait_seconds_count[6h:5m]) unless bot_handover_wait_seconds_count)
+              )
+              or max without (instance, pod) (
+                increase(bot_handover_untimed_total[6h])
+                or sum_over_time(avg without (instance, pod) (bot_handover_untimed_total - bot_handover_untimed_total offset 5m >= 0)[6h:5m])
+                and ignoring (instance, pod) (present_over_time(bot_handover_untimed_total[6h:5m]) unless bot_handover_untimed_total)
+              )
             )
-            + sum by (cluster, namespace, job, bot, channel) (
-              max without (instance, pod) (increase(bot_handover_unanswered_total[6h]))
-              or -1 * max without (instance, pod) (increase(bot_handover_late_total[6h]))
+            + sum without (partition, wait) (
+              max without (instance, pod) (
+                increase(bot_handover_unanswered_total[6h])
+                or sum_over_time(avg without (instance, pod) (bot_handover_unanswered_total - bot_handover_unanswered_total offset 5m >= 0)[6h:5m])
+                and ignoring (instance, pod) (present_over_time(bot_handover_unanswered_total[6h:5m]) unless bot_handover_unanswered_total)
+              )
+              or -1 * max without (instance, pod) (
+                increase(bot_handover_late_total[6h])
+                or sum_over_time(avg without (instance, pod) (bot_handover_late_total - bot_handover_late_total offset 5m >= 0)[6h:5m])
+                and ignoring (instance, pod) (present_over_time(bot_handover_late_total[6h:5m]) unless bot_handover_late_total)
+              )
             )
           ) <= 0.5
-          and sum by (cluster, namespace, job, bot, channel) (
+          and sum without (by, instance, partition, pod) (
             last_over_time(bot_handover_wait_seconds_count[1h] offset 1d)
             or last_over_time(bot_handover_untimed_total[1h] offset 1d)
           ) > 0
-          unless on (cluster, namespace, job, bot, channel) (
-            last_over_time(avg by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="acceptances"})[6h:1m]) > 0.575
+          unless ignoring () (
+            last_over_time(avg without (instance, kpi, partition, pod) (bot_recent_rate{kpi="acceptances"})[6h:1m]) > 0.575
             and on (cluster, namespace, job, bot, channel) (
               min_over_time(bot_threshold_applies{kpi="acceptances"}[2d]) == 0
               unless min_over_time(bot_recent_rate{kpi="acceptances"}[36h]) > 0 < 0.5
@@ -250,7 +376,7 @@ groups:
           description: >-
             In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of handover requests were missed, which means that the chat closed before a human
             agent joined. The rate over the last 6 hours shows no recovery.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotHandoverUnanswered --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             --from=2d
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-2d&var-smoothing=1d&to=now
@@ -259,8 +385,8 @@ groups:
       - alert: BotEventsMissing
         expr: |-
           (
-            max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})
-            or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="acceptances"})[6h:1m])
+            max without (direction, instance, kpi, partition, pod) (bot_baseline_deviation{kpi="acceptances"})
+            or last_over_time(max without (direction, instance, kpi, partition, pod) (bot_baseline_deviation{kpi="acceptances"})[6h:1m])
           ) >= 1
         for: 15m
         keep_firing_for: 10m
@@ -270,14 +396,14 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
-            {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="acceptances"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: hardly any handovers have been accepted
+            {{ $subject := printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="acceptances"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
+            {{- range $k, $v := $labels }}{{ if match `^[a-z]\w*$` $k }}{{ $subject = reReplaceAll `[[:punct:]]` `\$0` $v | printf `%s|` | printf `%s,%s=~%q`
+            $subject $k }}{{ end }}{{ end }}Bot {{ $labels.bot }} on {{ $labels.channel }}: hardly any handovers have been accepted
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
             {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f" }}
             since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} are usual{{ end }}.
           description: >-
             Users who ask for a human agent are probably waiting in vain.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md

@@ -7,9 +7,9 @@ groups:
       - alert: BotModelErrorsHigh
         expr: |-
           (
-            max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})
+            max without (direction, instance, kpi, partition, pod) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})
             or last_over_time(
-              max by (cluster, namespace, job, bot, channel, worsened) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})[6h:1m]
+              max without (direction, instance, kpi, partition, pod) (bot_incident_worsening_deviation{kpi="llm_errors"} or bot_baseline_deviation{kpi="llm_errors"})[6h:1m]
             )
           ) >= 1
         keep_firing_for: 10m
@@ -19,9 +19,9 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
-            {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
+            {{ $subject := printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
+            {{- range $k, $v := $labels }}{{ if match `^[a-z]\w*$` $k }}{{ $subject = reReplaceAll `[[:punct:]]` `\$0` $v | printf `%s|` | printf `%s,%s=~%q`
+            $subject $k }}{{ end }}{{ end }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
             {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
             {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
@@ -30,12 +30,11 @@ groups:
             {{- else }}the LLM error rate is higher than usual{{ end }}.
           description: >-
             A high percentage of the bot's LLM calls fail.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
-            {{- $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
-            {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
-            {{- with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%s,error!=""}[3h])))
-            - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h] offset 1d)))
-            or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h])))) > 0)` $subject | query }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
+            {{- $subject := printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
+            {{- range $k, $v := $labels }}{{ if match `^[a-z]\w*$` $k }}{{ $subject = reReplaceAll `[[:punct:]]` `\$0` $v | printf `%s|` | printf `%s,%s=~%q` $subject $k }}{{ end }}{{ end }}
+            {{- with printf `topk(1, sum by (model) (increase(bot_llm_calls_total{%s,error!=""}[3h])) - (sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h] offset 1d))
+            or 0 * sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h]))) > 0)` $subject | query }}
             {{- with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotModelErrorsHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_errors"} > 0)`
@@ -51,13 +50,27 @@ groups:
       - alert: BotModelErrorsHigh
         expr: |-
           (
-            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[15m])))
-            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[15m]))) >= 50) > 0.1
-            or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[6h])))
-            / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[6h]))) >= 50) > 0.1
+            sum without (error, model, operation, partition, provider) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[15m])))
+            / (sum without (error, model, operation, partition, provider) (max without (instance, pod) (increase(bot_llm_calls_total[15m]))) >= 50) > 0.1
+            or sum without (error, model, operation, partition, provider) (
+              max without (instance, pod) (
+                increase(bot_llm_calls_total{error!=""}[6h])
+                or sum_over_time(avg without (instance, pod) (bot_llm_calls_total{error!=""} - bot_llm_calls_total offset 5m >= 0)[6h:5m])
+                and ignoring (instance, pod) (present_over_time(bot_llm_calls_total{error!=""}[6h:5m]) unless bot_llm_calls_total)
+              )
+            )
+            / (
+              sum without (error, model, operation, partition, provider) (
+                max without (instance, pod) (
+                  increase(bot_llm_calls_total[6h])
+                  or sum_over_time(avg without (instance, pod) (bot_llm_calls_total - bot_llm_calls_total offset 5m >= 0)[6h:5m])
+                  and ignoring (instance, pod) (present_over_time(bot_llm_calls_total[6h:5m]) unless bot_llm_calls_total)
+                )
+              ) >= 50
+            ) > 0.1
           )
-          unless on (cluster, namespace, job, bot, channel) last_over_time(bot_threshold_applies{kpi="llm_errors"}[6h]) == 0
-          or max by (cluster, namespace, job, bot, channel) (bot_recent_rate{kpi="llm_errors"}) > 0.085
+          unless ignoring (instance, kpi, partition, pod) last_over_time(bot_threshold_applies{kpi="llm_errors"}[6h]) == 0
+          or max without (instance, kpi, partition, pod) (bot_recent_rate{kpi="llm_errors"}) > 0.085
           and on (cluster, namespace, job, bot, channel) (
             last_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
             or max without (cluster) (ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready)
@@ -72,12 +85,11 @@ groups:
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 10%).'
           description: >-
             A high percentage of the bot's LLM calls fail.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
-            {{- $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
-            {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
-            {{- with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%s,error!=""}[15m])))
-            - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m] offset 1d)))
-            or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))) > 0)` $subject | query }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
+            {{- $subject := printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
+            {{- range $k, $v := $labels }}{{ if match `^[a-z]\w*$` $k }}{{ $subject = reReplaceAll `[[:punct:]]` `\$0` $v | printf `%s|` | printf `%s,%s=~%q` $subject $k }}{{ end }}{{ end }}
+            {{- with printf `topk(1, sum by (model) (increase(bot_llm_calls_total{%s,error!=""}[15m])) - (sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m] offset 1d))
+            or 0 * sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m]))) > 0)` $subject | query }}
             {{- with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotModelErrorsHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             --from=6h
@@ -86,15 +98,39 @@ groups:
       # Fires if the LLM cost in the last 1d is unusually high.
       - alert: BotModelCostHigh
         expr: |-
-          sum by (cluster, namespace, job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[1d])))
-          > 2 * sum by (cluster, namespace, job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[1d] offset 7d))) + 5
-          > 2 * sum by (cluster, namespace, job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[7d:1h] offset 1d)))
-          / ignoring (currency) group_left () (
-            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[7d:1h] offset 1d)))
-            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) < 7
-            or 7 * group by (cluster, namespace, job, bot, channel) (bot_llm_calls_total)
+          sum without (model, partition, provider) (
+            max without (instance, pod) (
+              increase(bot_llm_cost_total[1d])
+              or sum_over_time(avg without (instance, pod) (bot_llm_cost_total - bot_llm_cost_total offset 15m >= 0)[1d:15m])
+              and ignoring (instance, pod) (present_over_time(bot_llm_cost_total[1d:1h]) unless bot_llm_cost_total)
+            )
+          )
+          > 2 * sum without (model, partition, provider) (
+            max without (instance, pod) (
+              increase(bot_llm_cost_total[1d] offset 7d)
+              or sum_over_time(avg without (instance, pod) (bot_llm_cost_total - bot_llm_cost_total offset 15m >= 0)[1d:15m] offset 7d)
+              and ignoring (instance, pod) (present_over_time(bot_llm_cost_total[1d:1h] offset 7d) unless bot_llm_cost_total offset 7d)
+            )
           ) + 5
-          and ignoring (currency) sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[1d]))) >= 100
+          > 2 * sum without (model, partition, provider) (max without (instance, pod) (increase(bot_llm_cost_total[7d:1h] offset 1d)))
+          / ignoring (currency) group_left () (
+            sum without (initiator, partition) (max without (instance, pod) (increase(bot_chats_started_total[7d:1h] offset 1d)))
+            / sum without (initiator, partition) (
+              max without (instance, pod) (
+                increase(bot_chats_started_total[1d])
+                or sum_over_time(avg without (instance, pod) (bot_chats_started_total - bot_chats_started_total offset 15m >= 0)[1d:15m])
+                and ignoring (instance, pod) (present_over_time(bot_chats_started_total[1d:1h]) unless bot_chats_started_total)
+              )
+            ) < 7
+            or 7 * group without (error, instance, model, operation, partition, pod, provider) (bot_llm_calls_total)
+          ) + 5
+          and ignoring (currency) sum without (error, model, operation, partition, provider) (
+            max without (instance, pod) (
+              increase(bot_llm_calls_total[1d])
+              or sum_over_time(avg without (instance, pod) (bot_llm_calls_total - bot_llm_calls_total offset 15m >= 0)[1d:15m])
+              and ignoring (instance, pod) (present_over_time(bot_llm_calls_total[1d:1h]) unless bot_llm_calls_total)
+            )
+          ) >= 100
         for: 30m
         keep_firing_for: 10m
         labels:
@@ -104,12 +140,11 @@ groups:
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: LLM calls cost {{ $value | printf "%.2f" }} {{ $labels.currency }} in the last day, more than 2 times the usual cost.'
           description: >-
             The threshold is 2 times the usual cost, plus 5 {{ $labels.currency }}. The bot may be making more LLM calls, or using more tokens per call.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
-            {{- $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
-            {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
-            {{- with printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%s}[1d])))
-            - (sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d] offset 1d)))
-            or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d])))) > 0)` $subject | query }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
+            {{- $subject := printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
+            {{- range $k, $v := $labels }}{{ if match `^[a-z]\w*$` $k }}{{ $subject = reReplaceAll `[[:punct:]]` `\$0` $v | printf `%s|` | printf `%s,%s=~%q` $subject $k }}{{ end }}{{ end }}
+            {{- with printf `topk(1, sum by (model) (increase(bot_llm_cost_total{%s}[1d])) - (sum by (model) (increase(bot_llm_cost_total{%[1]s}[1d] offset 1d))
+            or 0 * sum by (model) (increase(bot_llm_cost_total{%[1]s}[1d]))) > 0)` $subject | query }}
             {{- with . | first | label "model" }} Compared with yesterday, the cost increased most for the model "{{ . }}".{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotModelCostHigh --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             --from=2d
@@ -119,8 +154,8 @@ groups:
       - alert: BotEventsMissing
         expr: |-
           (
-            max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_calls"})
-            or last_over_time(max by (cluster, namespace, job, bot, channel) (bot_baseline_deviation{kpi="llm_calls"})[6h:1m])
+            max without (direction, instance, kpi, partition, pod) (bot_baseline_deviation{kpi="llm_calls"})
+            or last_over_time(max without (direction, instance, kpi, partition, pod) (bot_baseline_deviation{kpi="llm_calls"})[6h:1m])
           ) >= 1
         for: 15m
         keep_firing_for: 10m
@@ -130,14 +165,14 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
-            {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_calls"` $cluster $labels.namespace $labels.job $labels.bot $labels.channel -}}
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: hardly any LLM calls have been reported
+            {{ $subject := printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,kpi="llm_calls"` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}
+            {{- range $k, $v := $labels }}{{ if match `^[a-z]\w*$` $k }}{{ $subject = reReplaceAll `[[:punct:]]` `\$0` $v | printf `%s|` | printf `%s,%s=~%q`
+            $subject $k }}{{ end }}{{ end }}Bot {{ $labels.bot }} on {{ $labels.channel }}: hardly any LLM calls have been reported
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
             {{- $usual := printf `sum(max without (instance, pod) (bot_incident_expected{%s}))` $subject | query | first | value | printf "%.0f" }}
             since {{ (toTime .Value).Format "Jan 2 15:04" }} UTC, where {{ $usual }} are usual{{ end }}.
           description: >-
             Users may be getting answers without the LLM. If the answers are normal, only its errors and costs go unreported.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-1d&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMissing.md

@@ -6,14 +6,28 @@ groups:
       # Fires if the guardrail block rate in the last 1h is unusually high.
       - alert: BotBlocksAboveLastWeek
         expr: |-
-          sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[1h])))
-          / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[1h]))) >= 100)
-          > 2 * sum by (cluster, namespace, job, bot, channel) (
+          sum without (guardrail, partition, result, source) (
+            max without (instance, pod) (
+              increase(bot_guardrail_checks_total{result="blocked"}[1h])
+              or sum_over_time(avg without (instance, pod) (bot_guardrail_checks_total{result="blocked"} - bot_guardrail_checks_total offset 5m >= 0)[1h:5m])
+              and ignoring (instance, pod) (present_over_time(bot_guardrail_checks_total{result="blocked"}[1h:5m]) unless bot_guardrail_checks_total)
+            )
+          )
+          / (
+            sum without (guardrail, partition, result, source) (
+              max without (instance, pod) (
+                increase(bot_guardrail_checks_total[1h])
+                or sum_over_time(avg without (instance, pod) (bot_guardrail_checks_total - bot_guardrail_checks_total offset 5m >= 0)[1h:5m])
+                and ignoring (instance, pod) (present_over_time(bot_guardrail_checks_total[1h:5m]) unless bot_guardrail_checks_total)
+              )
+            ) >= 100
+          )
+          > 2 * sum without (guardrail, partition, result, source) (
             max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h))
             or 0 * max without (instance, pod) (bot_guardrail_checks_total{result="blocked"})
           )
-          / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[7d:1h] offset 1h))) >= 100) + 0.05
-          unless sum by (cluster, namespace, job, bot, channel) (
+          / (sum without (guardrail, partition, result, source) (max without (instance, pod) (increase(bot_guardrail_checks_total[7d:1h] offset 1h))) >= 100) + 0.05
+          unless sum without (guardrail, instance, partition, pod, result, source) (
             2 * rate(bot_guardrail_checks_total{result="blocked"}[10m])
             - rate(bot_guardrail_checks_total{result="blocked"}[1h])
           ) < 0
@@ -30,7 +44,7 @@ groups:
           description: >-
             In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of guardrail checks blocked a message. The threshold is 2 times the rate of the
             previous week, plus 5 percentage points.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotBlocksAboveLastWeek --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             --from=3h
           dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
@@ -39,12 +53,12 @@ groups:
       - alert: BotEvaluationScoreDropped
         expr: |-
           (
-            max by (cluster, namespace, job, bot, channel, evaluator, worsened) (
+            max without (direction, instance, kpi, partition, pod) (
               bot_incident_worsening_deviation{kpi="evaluation_score"}
               or bot_baseline_deviation{kpi="evaluation_score"}
             )
             or last_over_time(
-              max by (cluster, namespace, job, bot, channel, evaluator, worsened) (
+              max without (direction, instance, kpi, partition, pod) (
                 bot_incident_worsening_deviation{kpi="evaluation_score"}
                 or bot_baseline_deviation{kpi="evaluation_score"}
               )[6h:1m]
@@ -57,10 +71,11 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
-            {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"`
-            $cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator -}}
-            Evaluator {{ $labels.evaluator }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
+            {{ $subject := printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"`
+            $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator }}
+            {{- range $k, $v := $labels }}{{ if match `^[a-z]\w*$` $k }}{{ $subject = reReplaceAll `[[:punct:]]` `\$0` $v | printf `%s|` | printf `%s,%s=~%q`
+            $subject $k }}{{ end }}{{ end }}Evaluator {{ $labels.evaluator }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much
+            worse now: {{ end }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
             {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
             {{- $mean := printf `sum(max without (instance, pod) (bot_incident_observed{%s})) / sum(max without (instance, pod) (bot_incident_observations{%[1]s}))`
@@ -72,7 +87,7 @@ groups:
           description: >-
             An evaluator (a person or program that scores the bot's responses) gives clearly different scores than before. Scores range from 0 to 1, and the
             evaluator decides whether a high score is good. Either the responses changed, or the evaluator now scores them differently.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotEvaluationScoreDropped --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,evaluator=%q,kpi="evaluation_score"} > 0)`
             $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.evaluator | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}

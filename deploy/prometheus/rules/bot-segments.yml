@@ -7,12 +7,12 @@ groups:
       - alert: BotSegmentUnhealthy
         expr: |-
           (
-            max by (cluster, namespace, job, bot, channel, segment, outcome, worsened) (
+            max without (direction, instance, kpi, partition, pod) (
               bot_incident_worsening_deviation{kpi="segment_outcome"}
               or bot_baseline_deviation{kpi="segment_outcome"}
             )
             or last_over_time(
-              max by (cluster, namespace, job, bot, channel, segment, outcome, worsened) (
+              max without (direction, instance, kpi, partition, pod) (
                 bot_incident_worsening_deviation{kpi="segment_outcome"}
                 or bot_baseline_deviation{kpi="segment_outcome"}
               )[6h:1m]
@@ -25,10 +25,11 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
-            {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,segment=%q,outcome=%q,kpi="segment_outcome"`
-            $cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome -}}
-            Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
+            {{ $subject := printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,segment=%q,outcome=%q,kpi="segment_outcome"`
+            $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome }}
+            {{- range $k, $v := $labels }}{{ if match `^[a-z]\w*$` $k }}{{ $subject = reReplaceAll `[[:punct:]]` `\$0` $v | printf `%s|` | printf `%s,%s=~%q`
+            $subject $k }}{{ end }}{{ end }}Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much
+            worse now: {{ end }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
             {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
             {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
@@ -38,7 +39,7 @@ groups:
             {{- else }}escalation{{ end }} rate is higher than usual{{ end }}.
           description: >-
             One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotSegmentUnhealthy --bot={{ urlquery $labels.bot }} --channel={{ urlquery $labels.channel }}
             --segment={{ urlquery $labels.segment }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,segment=%q,outcome=%q,kpi="segment_outcome"} > 0)`

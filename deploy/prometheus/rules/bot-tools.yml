@@ -7,9 +7,9 @@ groups:
       - alert: BotToolErrorsHigh
         expr: |-
           (
-            max by (cluster, namespace, job, bot, channel, tool, worsened) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})
+            max without (direction, instance, kpi, partition, pod) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})
             or last_over_time(
-              max by (cluster, namespace, job, bot, channel, tool, worsened) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})[6h:1m]
+              max without (direction, instance, kpi, partition, pod) (bot_incident_worsening_deviation{kpi="tool_errors"} or bot_baseline_deviation{kpi="tool_errors"})[6h:1m]
             )
           ) >= 1
         keep_firing_for: 10m
@@ -19,10 +19,11 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $cluster := or (and $labels.cluster (printf `bot_exporter_ready{cluster=%q}` $labels.cluster | query) $labels.cluster) `` }}
-            {{- $subject := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"`
-            $cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool -}}
-            Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse now: {{ end }}
+            {{ $subject := printf `cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"`
+            $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool }}
+            {{- range $k, $v := $labels }}{{ if match `^[a-z]\w*$` $k }}{{ $subject = reReplaceAll `[[:punct:]]` `\$0` $v | printf `%s|` | printf `%s,%s=~%q`
+            $subject $k }}{{ end }}{{ end }}Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ if index $labels "worsened" }}much worse
+            now: {{ end }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{%s} > 0)` $subject | query }}
             {{- $total := printf `sum(max without (instance, pod) (bot_incident_observations{%s}))` $subject | query | first | value | printf "%.0f" }}
             {{- $count := printf `sum(max without (instance, pod) (bot_incident_observed{%s}))` $subject | query | first | value | printf "%.0f" }}
@@ -31,7 +32,7 @@ groups:
             {{- else }}the tool error rate is higher than usual{{ end }}.
           description: >-
             A high percentage of the calls to one tool fail.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotToolErrorsHigh --bot={{ urlquery $labels.bot }}
             {{- range printf `min(bot_incident_start_timestamp_seconds{cluster=~"\\Q%s\\E|",namespace=%q,job=%q,bot=%q,channel=%q,tool=%q,kpi="tool_errors"} > 0)`
             $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel $labels.tool | query }} --from={{ (toTime .Value).Format "2006-01-02T15:04:05Z" }}{{ end }}
@@ -45,10 +46,24 @@ groups:
       # The threshold does not apply to a detected incident, or if very few chats raise the rate.
       - alert: BotToolErrorsHigh
         expr: |-
-          sum by (cluster, namespace, job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[1h])))
-          / (sum by (cluster, namespace, job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[1h]))) >= 40) > 0.2
-          unless on (cluster, namespace, job, bot, channel, tool) last_over_time(bot_threshold_applies{kpi="tool_errors"}[1h]) == 0
-          or max by (cluster, namespace, job, bot, channel, tool) (bot_recent_rate{kpi="tool_errors"}) > 0.17
+          sum without (error, partition) (
+            max without (instance, pod) (
+              increase(bot_tool_calls_total{error!=""}[1h])
+              or sum_over_time(avg without (instance, pod) (bot_tool_calls_total{error!=""} - bot_tool_calls_total offset 5m >= 0)[1h:5m])
+              and ignoring (instance, pod) (present_over_time(bot_tool_calls_total{error!=""}[1h:5m]) unless bot_tool_calls_total)
+            )
+          )
+          / (
+            sum without (error, partition) (
+              max without (instance, pod) (
+                increase(bot_tool_calls_total[1h])
+                or sum_over_time(avg without (instance, pod) (bot_tool_calls_total - bot_tool_calls_total offset 5m >= 0)[1h:5m])
+                and ignoring (instance, pod) (present_over_time(bot_tool_calls_total[1h:5m]) unless bot_tool_calls_total)
+              )
+            ) >= 40
+          ) > 0.2
+          unless ignoring (instance, kpi, partition, pod) last_over_time(bot_threshold_applies{kpi="tool_errors"}[1h]) == 0
+          or max without (instance, kpi, partition, pod) (bot_recent_rate{kpi="tool_errors"}) > 0.17
           and on (cluster, namespace, job, bot, channel, tool) (
             last_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}[1h])
             or max without (cluster) (ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"} unless on (cluster) bot_exporter_ready)
@@ -63,7 +78,7 @@ groups:
           summary: 'Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate is {{ $value | printf "%.2g" | humanizePercentage }} (threshold 20%).'
           description: >-
             A high percentage of the calls to one tool fail.
-            {{- with $labels.cluster }} Cluster: {{ . }}.{{ end }}{{ with $labels.namespace }} Namespace: {{ . }}.{{ end }}
+            {{- range $k, $v := $labels }}{{ if match `^(cluster|env|environment|namespace|region)$` $k }} {{ title $k }}: {{ $v }}.{{ end }}{{ end }}
             To find the cause, run: bot-exporter why BotToolErrorsHigh --bot={{ urlquery $labels.bot }} --from=3h
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ urlquery $labels.job }}&var-bot={{ urlquery $labels.bot }}&var-channel={{ urlquery $labels.channel }}&from=now-3h&var-smoothing=1h&to=now
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md

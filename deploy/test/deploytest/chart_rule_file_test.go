@@ -40,9 +40,7 @@ func TestChartAppliesItsValuesToAGeneratedRuleFile(t *testing.T) {
 			want := manifests(t, generatedRuleFile(t, settings+c.more+"grafana_url: https://grafana.example.com"))[0]
 
 			text := render(t, ruleFileValues(t, file))
-			require.Regexp(t, sumAcrossRestarts, text)
-			restored := sumAcrossRestarts.ReplaceAllString(text, "without (instance, pod) ($1)")
-			assert.ElementsMatch(t, at(want, "spec", "groups"), chartRules(t, restored)["groups"])
+			assert.ElementsMatch(t, at(want, "spec", "groups"), chartRules(t, text)["groups"])
 		})
 	}
 }

@@ -37,8 +37,6 @@ spec:
       {{- $relabelings := .values.relabelings | default list }}
       {{- if .context.Values.persistence.enabled }}
       {{- $relabelings = prepend $relabelings (dict "sourceLabels" (list "__meta_kubernetes_pod_name") "targetLabel" "instance") }}
-      {{- else if lt (int .context.Values.replicas) 2 }}{{/* A new pod starts from zero, so pod_uid keeps it from being treated as a replica of the previous pod. */}}
-      {{- $relabelings = prepend $relabelings (dict "sourceLabels" (list "__meta_kubernetes_pod_uid") "targetLabel" "pod_uid") }}
       {{- end }}
       {{- with $relabelings }}
       relabelings: {{- toYaml . | nindent 8 }}

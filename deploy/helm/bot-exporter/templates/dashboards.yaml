@@ -1,14 +1,6 @@
-{{- /* The queries in the dashboard files deduplicate replicas, as the rules do. If the release has a single replica and uses neither the
-chart's monitors nor its rules, the deduplication is removed, so the dashboards add up all instances. */}}
-{{- $merge := or (gt (int .Values.replicas) 1) .Values.serviceMonitor.enabled .Values.podMonitor.enabled (.Values.prometheusRule).enabled }}
 {{- if or (.Values.dashboards.configMaps).enabled (.Values.dashboards.operator).enabled }}
 {{- range $path, $content := .Files.Glob "files/dashboards/*.json" }}
 {{- $content := toString $content }}
-{{- if $merge }}
-{{- $content = include "bot-exporter.sumAcrossRestarts" (dict "context" $ "text" $content "quote" `\"`) }}
-{{- else }}
-{{- $content = regexReplaceAll `max without \(instance, pod\) \(((?:[^()]|\((?:[^()]|\([^()]*\))*\))*)\)` $content "${1}" }}
-{{- end }}
 {{- $name := printf "%s-%s" (include "bot-exporter.fullname" $) (base $path | trimSuffix ".json" | trimPrefix "bot-") }}
 {{- with $.Values.dashboards.configMaps }}
 {{- if .enabled }}

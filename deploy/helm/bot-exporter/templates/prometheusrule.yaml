@@ -7,7 +7,6 @@
 {{- if regexMatch "(?m)^---" (trimPrefix "---" $manifest) }}
 {{- fail "prometheusRule.file has several objects; apply it with kubectl instead" }}
 {{- end }}
-{{- $manifest = include "bot-exporter.sumAcrossRestarts" (dict "context" $ "text" $manifest "quote" `"`) }}
 {{- $manifest = replace "http://localhost:3000/" (printf "%s/" (.grafanaUrl | default "http://localhost:3000" | trimSuffix "/")) $manifest }}
 {{- $spec := index (regexSplit "(?m)^spec:" $manifest 2) 1 }}
 {{- /* The optional groups are at the end of the file, and bot-totals is the first of them. They get their own object, because
