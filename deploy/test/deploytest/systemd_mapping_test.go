@@ -56,7 +56,7 @@ bot-exporter checkpoint verify backup.tar`)
 
 	// The stream has no messages from last week, so the report needs another period.
 	m.write("etc/systemd/system/bot-exporter-report.service.d/stream.conf", `[Service]
-Environment=BOT_EXPORTER_PROMETHEUS_URL=
+Environment=BOT_EXPORTER_STORAGE_PATH=
 ExecStart=
 ExecStart=/usr/bin/bot-exporter report --from=yesterday --to=today --format=csv --by=bot,channel --output=week.csv
 `)
