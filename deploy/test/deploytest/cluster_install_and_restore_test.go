@@ -81,7 +81,7 @@ const (
 func (i *installation) startPublishing(events int) *proctest.Process {
 	i.t.Helper()
 	i.sent += events
-	return proctest.Start(i.t, exec.Command(proctest.Program(i.t), "simulate", "--nats.url=nats://"+i.nats, "--rate=100",
+	return proctest.Start(i.t, exec.Command(proctest.Program(i.t), "simulate", "--force", "--nats.url=nats://"+i.nats, "--rate=100",
 		fmt.Sprintf("--events=%d", events), fmt.Sprintf("--seed=%d", containers.Add(1))))
 }
 

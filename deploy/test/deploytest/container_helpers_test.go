@@ -160,6 +160,6 @@ func (b *broker) flag() string { return "--nats.url=nats://" + b.address }
 // publish publishes the given number of simulated events.
 func (b *broker) publish(t *testing.T, events int) {
 	t.Helper()
-	podman(t, "run", "--rm", "--network=host", exporterImage, "simulate", b.flag(), "--rate=2000",
+	podman(t, "run", "--rm", "--network=host", exporterImage, "simulate", "--force", b.flag(), "--rate=2000",
 		fmt.Sprintf("--events=%d", events), fmt.Sprintf("--seed=%d", containers.Add(1)))
 }

@@ -70,7 +70,7 @@ func TestContainerReplica(t *testing.T) {
 		t.Helper()
 		kpis("bot-exporter")
 		sent += 1000
-		podman(t, "exec", project+"_bot-exporter_1", "/usr/bin/bot-exporter", "simulate", "--nats.url=nats://nats:4222", "--rate=2000", "--events=1000", fmt.Sprint("--seed=", sent))
+		podman(t, "exec", project+"_bot-exporter_1", "/usr/bin/bot-exporter", "simulate", "--force", "--nats.url=nats://nats:4222", "--rate=2000", "--events=1000", fmt.Sprint("--seed=", sent))
 	}
 	users := func(exporters int) {
 		t.Helper()

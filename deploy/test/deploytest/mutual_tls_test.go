@@ -147,7 +147,7 @@ func startDaemon(t *testing.T, broker net.Addr, certs string) *daemon {
 func (d *daemon) publish(t *testing.T, events int) {
 	t.Helper()
 	args := append([]string{
-		"simulate", "--nats.user=bot", "--nats.inbox-prefix=_INBOX_bot", "--rate=2000", fmt.Sprintf("--events=%d", events),
+		"simulate", "--force", "--nats.user=bot", "--nats.inbox-prefix=_INBOX_bot", "--rate=2000", fmt.Sprintf("--events=%d", events),
 	}, d.broker...)
 	succeeds(t, ".", proctest.Program(t), args...)
 }

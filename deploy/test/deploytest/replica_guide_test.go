@@ -130,10 +130,11 @@ systemctl reload prometheus`)
 	soon()
 
 	sent := 1 // the guide sends the first event
+	simulate := []string{"bot-exporter", "simulate", "--force", "--nats.url=nats://127.0.0.1:4222", "--rate=2000"}
 	send := func(events int) {
 		t.Helper()
 		sent += events
-		first.run("bot-exporter", "simulate", "--nats.url=nats://127.0.0.1:4222", "--rate=2000", "--events="+strconv.Itoa(events), "--seed="+strconv.Itoa(sent))
+		first.run(append(simulate, "--events="+strconv.Itoa(events), "--seed="+strconv.Itoa(sent))...)
 	}
 	send(1000)
 	first.kpis(sent)
@@ -147,7 +148,11 @@ systemctl reload prometheus`)
 	require.Len(t, add, 6)
 	openNATS, backUp, setAddress, restore, addTarget, verify := add[0], add[1], add[2], add[3], add[4], add[5]
 	first.paste(openNATS + backUp)
-	for _, name := range []string{"root/backup.tar", "etc/bot-exporter", "root/bot-exporter_*.deb"} {
+	const certificate = "/etc/bot-exporter/nats.pem"
+	assert.Error(t, first.command("nats", "stream", "ls", "--tlsca="+certificate).Run(), "NATS must refuse a client without a certificate")
+	simulate = append(simulate, "--nats.tls-ca-file="+certificate, "--nats.tls-cert-file="+certificate,
+		"--nats.tls-key-file=/etc/bot-exporter/nats-key.pem")
+	for _, name := range []string{"root/backup.tar", "etc/bot-exporter", "etc/systemd/system/bot-exporter.service.d", "root/bot-exporter_*.deb"} {
 		succeeds(t, first.root, "sh", "-c", "cp -a --parents "+name+" "+second.root)
 	}
 	second.boot()
@@ -203,7 +208,7 @@ systemctl reload prometheus
 	require.Equal(t, second.kpis(sent), first.kpis(sent))
 	counted("after a failure")
 
-	remove := section(t, replicaGuide, "Remove the replica that you added")
+	remove := section(t, replicaGuide, "Remove a replica")
 	first.paste(remove[0])
 	first.Until("Prometheus scrapes only the first", func() bool { return first.query("count(bot_exporter_ready)") == 1 })
 	counted("with only the first replica")
@@ -211,8 +216,10 @@ systemctl reload prometheus
 
 	second.run("systemctl", "enable", "--now", "bot-exporter")
 	merges()
-	remove = section(t, replicaGuide, "Remove the original exporter")
-	first.paste(forwarded(remove[0]) + remove[1])
+	first.paste(strings.Replace(remove[0], "127.0.0.1:9850", "second.example.org:9851", 1) + remove[1])
 	send(1000)
-	counted("with only the second replica")
+	users := proctest.Value(second.kpis(sent), "bot_users_active")
+	first.Until("Prometheus has the users from the second replica alone", func() bool {
+		return first.query("count(bot_exporter_ready)") == 1 && first.query("sum(job_bot_channel_window:bot_users_active:sum)") == users
+	})
 }
