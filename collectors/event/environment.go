@@ -13,7 +13,7 @@ func (e *Event) IsTest() bool { return len(e.Env) == len("test") && strings.Equa
 var (
 	stagingWords = []string{
 		"pre", "non", "preprod", "nonprod", "preproduction", "staging", "stage", "stg", "dev", "develop", "development", "local",
-		"localhost", "uat", "acceptance", "integration", "preview", "sandbox", "test", "testing",
+		"localhost", "debug", "uat", "acceptance", "integration", "preview", "sandbox", "test", "testing",
 	}
 	productionWords = []string{"prod", "production", "prd", "live"}
 )

@@ -73,7 +73,7 @@ const shortPart, longPart Window = "5m", "15m"
 func (s Selector) partOf(w Window) Window {
 	length, err := model.ParseDuration(string(w))
 	switch {
-	case len(s.scope.Replicas) == 0, s.scope.Historical, w.isSampled():
+	case len(s.scope.Replicas) == 0, s.scope.Historical, s.scope.Undivided, w.isSampled():
 		return ""
 	case w == Interval:
 		return shortPart

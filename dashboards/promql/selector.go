@@ -55,6 +55,8 @@ type Scope struct {
 	// SamplesParts makes a count read about a third of the samples, but a change of address then loses a whole part of the
 	// window instead of half a part. It suits alerts, which run every minute. See [Selector.over].
 	SamplesParts bool
+	// Undivided takes the highest increase of any target, which is enough to tell whether a counter has increased at all.
+	Undivided bool
 
 	copies      Copies // see [Scope.Merging]
 	isDashboard bool

@@ -86,6 +86,7 @@ func lastKnown(e promql.Expr) promql.Expr {
 // countAbove returns an alert condition that is true if a count exceeds its threshold.
 func countAbove(count collectors.Count, per ...metric.Label) func(selection, Count) promql.Expr {
 	return func(sel selection, s Count) promql.Expr {
+		sel.scope.Undivided = s.Above == 0
 		return sel.count(count, s.Window, 0, per...).Where(">", s.Above)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/sharedid"
 )
 
-// checkFields looks for IDs that are not IDs and for well-known wrong field names.
+// checkFields looks for IDs that are not IDs, for several environments, and for well-known wrong field names.
 func (d *Detector) checkFields(e *event.Event, misnamed []event.Misnamed, stored int64) {
 	d.badIDs = lint.AppendBadIDs(d.badIDs[:0], e)
 	for _, bad := range d.badIDs {
@@ -27,6 +27,11 @@ func (d *Detector) checkFields(e *event.Event, misnamed []event.Misnamed, stored
 		}
 	}
 	clear(d.badIDs) // the elements refer to the payload
+	if other := d.envs.Observe(e); other != "" {
+		if w := d.warnings.raise(EventFields, warningKey{bot: e.Bot, field: "data.env"}, stored); w != nil {
+			w.setText(warningFor(e, EnvironmentsFinding(e.Env, other)))
+		}
+	}
 	for _, m := range misnamed {
 		if w := d.warnings.raise(EventFields, warningKey{bot: e.Bot, field: m.Field}, stored); w != nil {
 			w.setText(warningFor(e, lint.MisnamedFinding(m)))

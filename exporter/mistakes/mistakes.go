@@ -27,6 +27,7 @@ type Detector struct {
 	clocks bounded.Map[string, *botSkew] // keyed by bot
 	chats  []chatSources                 // hash table of recent chats; on a collision, the newer chat replaces the older chat
 	shared sharedid.Detector
+	envs   Environments
 	badIDs []lint.BadID // scratch space
 
 	anonymous  map[metric.Pair]recentCases // the mapped chats that have no user

@@ -134,14 +134,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionsMixed.md
       # Fires if more than 0 events arrived in the wrong partition in the last 1h.
       - alert: BotEventsMisplaced
-        expr: |-
-          sum without (partition) (
-            max without (instance, pod) (
-              increase(bot_exporter_misplaced_events_total[1h])
-              or sum_over_time(avg without (instance, pod) (bot_exporter_misplaced_events_total - bot_exporter_misplaced_events_total offset 5m >= 0)[1h:5m])
-              and ignoring (instance, pod) (present_over_time(bot_exporter_misplaced_events_total[1h:5m]) unless bot_exporter_misplaced_events_total)
-            )
-          ) > 0
+        expr: sum without (partition) (max without (instance, pod) (increase(bot_exporter_misplaced_events_total[1h]))) > 0
         labels:
           module: exporter
           severity: warning
@@ -206,17 +199,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamIdentityBroken.md
       # Fires if NATS lost more than 0 messages in the last 1h.
       - alert: BotBrokerLostMessages
-        expr: |-
-          sum without (partition) (
-            max without (instance, pod) (
-              increase(bot_exporter_broker_lost_messages_total[1h])
-              or sum_over_time(avg without (instance, pod) (bot_exporter_broker_lost_messages_total - bot_exporter_broker_lost_messages_total offset 5m >= 0)[1h:5m])
-              and ignoring (instance, pod) (
-                present_over_time(bot_exporter_broker_lost_messages_total[1h:5m])
-                unless bot_exporter_broker_lost_messages_total
-              )
-            )
-          ) > 0
+        expr: sum without (partition) (max without (instance, pod) (increase(bot_exporter_broker_lost_messages_total[1h]))) > 0
         labels:
           module: exporter
           severity: warning

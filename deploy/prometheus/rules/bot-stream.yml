@@ -121,14 +121,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
       # Fires if label values were replaced by `__other__` more than 0 times in the last 1d.
       - alert: BotSeriesNearLimit
-        expr: |-
-          sum without (partition) (
-            max without (instance, pod) (
-              increase(bot_label_overflow_total[1d])
-              or sum_over_time(avg without (instance, pod) (bot_label_overflow_total - bot_label_overflow_total offset 15m >= 0)[1d:15m])
-              and ignoring (instance, pod) (present_over_time(bot_label_overflow_total[1d:1h]) unless bot_label_overflow_total)
-            )
-          ) > 0
+        expr: sum without (partition) (max without (instance, pod) (increase(bot_label_overflow_total[1d]))) > 0
         labels:
           module: exporter
           severity: info

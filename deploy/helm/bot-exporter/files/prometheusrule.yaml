@@ -1729,14 +1729,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
         # Fires if label values were replaced by `__other__` more than 0 times in the last 1d.
         - alert: BotSeriesNearLimit
-          expr: |-
-            sum without (partition) (
-              max without (instance, pod) (
-                increase(bot_label_overflow_total[1d])
-                or sum_over_time(avg without (instance, pod) (bot_label_overflow_total - bot_label_overflow_total offset 15m >= 0)[1d:15m])
-                and ignoring (instance, pod) (present_over_time(bot_label_overflow_total[1d:1h]) unless bot_label_overflow_total)
-              )
-            ) > 0
+          expr: sum without (partition) (max without (instance, pod) (increase(bot_label_overflow_total[1d]))) > 0
           labels:
             module: exporter
             severity: info
@@ -1882,14 +1875,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionsMixed.md
         # Fires if more than 0 events arrived in the wrong partition in the last 1h.
         - alert: BotEventsMisplaced
-          expr: |-
-            sum without (partition) (
-              max without (instance, pod) (
-                increase(bot_exporter_misplaced_events_total[1h])
-                or sum_over_time(avg without (instance, pod) (bot_exporter_misplaced_events_total - bot_exporter_misplaced_events_total offset 5m >= 0)[1h:5m])
-                and ignoring (instance, pod) (present_over_time(bot_exporter_misplaced_events_total[1h:5m]) unless bot_exporter_misplaced_events_total)
-              )
-            ) > 0
+          expr: sum without (partition) (max without (instance, pod) (increase(bot_exporter_misplaced_events_total[1h]))) > 0
           labels:
             module: exporter
             severity: warning
@@ -1954,17 +1940,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamIdentityBroken.md
         # Fires if NATS lost more than 0 messages in the last 1h.
         - alert: BotBrokerLostMessages
-          expr: |-
-            sum without (partition) (
-              max without (instance, pod) (
-                increase(bot_exporter_broker_lost_messages_total[1h])
-                or sum_over_time(avg without (instance, pod) (bot_exporter_broker_lost_messages_total - bot_exporter_broker_lost_messages_total offset 5m >= 0)[1h:5m])
-                and ignoring (instance, pod) (
-                  present_over_time(bot_exporter_broker_lost_messages_total[1h:5m])
-                  unless bot_exporter_broker_lost_messages_total
-                )
-              )
-            ) > 0
+          expr: sum without (partition) (max without (instance, pod) (increase(bot_exporter_broker_lost_messages_total[1h]))) > 0
           labels:
             module: exporter
             severity: warning
