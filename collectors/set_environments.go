@@ -66,7 +66,7 @@ func (p *production) observe(e *event.Event, clock int64) {
 	evidence.events[e.Kind] = min(evidence.events[e.Kind]+1, enoughEvents)
 }
 
-// excludesStaging reports whether production sends the events of a kind. Events that name no environment show that only for
+// excludesStaging reports whether production sends the events of a kind. Events without an environment show that only for
 // their own part of the bot, because its traces can lack the name that its chats have, and a help desk can relay user messages.
 func (v *productionEvidence) excludesStaging(kind event.Kind, clock int64) bool {
 	if v == nil || v.hasExpired(clock) {
