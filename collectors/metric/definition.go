@@ -14,6 +14,7 @@ package metric
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -127,6 +128,11 @@ func (d *Def) extraLabels() []Label {
 		return d.Labels[2:]
 	}
 	return d.Labels
+}
+
+// HasFreeFormLabel reports whether the metric has a free-form label besides bot and channel.
+func (d *Def) HasFreeFormLabel() bool {
+	return slices.ContainsFunc(d.extraLabels(), func(l Label) bool { return l.Values == nil })
 }
 
 // PerPair reports whether the metric has the labels bot and channel.

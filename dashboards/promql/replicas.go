@@ -68,14 +68,14 @@ func (s Selector) changeOfEach(function string, w Window) Expr {
 const shortPart, longPart Window = "5m", "15m"
 
 // partOf returns the length of the parts into which a window is divided, or "" if the window is not divided. A change of address
-// loses at most half a part. Shorter parts would make a month of a large table exceed the sample limit of Prometheus, and
-// windows of less than an hour would gain little.
+// loses at most half a part. Prometheus holds a sample for each part of each series, so long windows and free-form labels need
+// long parts. Windows of less than an hour would gain little.
 func (s Selector) partOf(w Window) Window {
 	length, err := model.ParseDuration(string(w))
 	switch {
 	case len(s.scope.Replicas) == 0, s.scope.Historical, s.scope.Undivided, w.isSampled():
 		return ""
-	case w == Interval:
+	case w == Interval && !s.def.HasFreeFormLabel():
 		return shortPart
 	case err != nil, time.Duration(length) >= 24*time.Hour:
 		return longPart

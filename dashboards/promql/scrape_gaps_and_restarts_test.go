@@ -2,6 +2,7 @@ package promql_test
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -91,6 +92,18 @@ func TestDailyTotalCountsReplicasAndMovesOnce(t *testing.T) {
 				requireResultBetween(t, text, collectors.ChatsStarted, c.series, 2880-(i+1)*c.lost, 2881)
 			}
 		})
+	}
+}
+
+// The capacity guide promises 17,000 series over 30 days, and Prometheus holds at most 50 million samples.
+func TestMonthOfManySeriesFitsTheSampleLimit(t *testing.T) {
+	def := metric.Counter("bot_things_total", "", metric.FreeFormLabel("thing", 1000, metric.PerBotAndChannel))
+	for _, w := range []Window{Range, Interval} {
+		text, err := withReplicas.Of(def).Increase(w).PromQL()
+		require.NoError(t, err)
+		part, err := time.ParseDuration(regexp.MustCompile(`:(\w+)\]`).FindStringSubmatch(text)[1])
+		require.NoError(t, err)
+		require.Less(t, 17_000*int(30*24*time.Hour/part), 50_000_000, text)
 	}
 }
 
