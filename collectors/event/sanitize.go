@@ -12,6 +12,8 @@ import (
 // OtherError is OpenTelemetry's name for an error of an unknown type.
 const OtherError = "_OTHER"
 
+const identifierLetters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_."
+
 // successWords are what programming languages and APIs write instead of an error.
 var successWords = []string{
 	"none", "null", "nil", "<nil>", "undefined", "false", "0", "-", "n/a", "[]", "{}",
@@ -24,7 +26,7 @@ func ErrorType(value string) string {
 	if value == "" || slices.ContainsFunc(successWords, func(word string) bool { return strings.EqualFold(word, value) }) {
 		return ""
 	}
-	if len(value) <= MaxName && isPlain(value, "_") {
+	if len(value) <= MaxName && strings.Trim(value, identifierLetters) == "" { // much faster than the regular expressions
 		return value
 	}
 	if match := wrappedType.FindStringSubmatch(value); match != nil {
@@ -90,6 +92,7 @@ func SanitizeDestination(destination string) string {
 		switch {
 		case i == 0 && scheme != "":
 			parts[i] = part[strings.LastIndexByte(part, '@')+1:]
+		case isPlain(part, "_-."):
 		case strings.Contains(part, "@"), strings.Contains(part, "%40"):
 			parts[i] = "*"
 		case digitsInToken.MatchString(part), letterToken.MatchString(part):
